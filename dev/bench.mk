@@ -88,7 +88,6 @@ bench-servers: build ## compare findings with real servers' latency
 	cd dev && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Servers -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
 ifdef RESULTS
 	cp bin/servers/results.json bin/servers/periods.txt.gz dev/bench/servers/testdata
-	cp bin/servers/results.json dev/bench/servers/testdata/picture
 	sed -E $(WITHOUT_SERVER_METADATA) bin/servers/initial-with-prometheus.yaml >dev/pictures/cmd/screenshots/testdata/findings.yaml
 	@$(MAKE) --no-print-directory screenshots
 	cd dev && go test ./bench/servers -run ShowsThePublishedRun -update

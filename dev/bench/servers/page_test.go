@@ -85,7 +85,7 @@ func TestReadmePictureShowsThePublishedRun(t *testing.T) {
 	// A colored row consists of several elements, of which only the first begins at the margin.
 	rows := strings.NewReplacer("\n", "", `<text x="14.0"`, "\n<text").Replace(string(svg))
 	picture := regexp.MustCompile(`<[^>]*>`).ReplaceAllString(rows, "")
-	run := readResults(t, "testdata/picture")
+	run := readPublished(t)
 	published := findAddedLatencies(run.List)
 
 	require.NotEmpty(t, published)

@@ -153,7 +153,7 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 	}
 
 	const nearLimitClientSeconds = 1.536
-	compare("sidekiq at 75% of its limit, in another run", readPeriods(t, "testdata/near-limit").Runs[0], nearLimitClientSeconds, quietFactor)
+	compare("sidekiq, at 75% of its limit", readPeriods(t, "testdata/near-limit").Runs[0], nearLimitClientSeconds, quietFactor)
 
 	busy := readResults(t, busyDir)
 	for _, run := range readPeriods(t, busyDir).Runs {

@@ -53,10 +53,9 @@ func (s score) format(exporter score) string {
 // of this package's recordings, and of the published run of the real servers.
 func RulesTable(testdata, publishedServers string) (string, error) {
 	published, publishedErr := serverStarts(publishedServers)
-	tuning, tuningErr := serverStarts(filepath.Join(testdata, "servers"))
 	programs, programsErr := interpolatedStarts(filepath.Join(testdata, "programs"))
 	pods, podsErr := interpolatedStarts(filepath.Join(testdata, "pod"), filepath.Join(testdata, "busy"))
-	if err := errors.Join(publishedErr, tuningErr, programsErr, podsErr); err != nil {
+	if err := errors.Join(publishedErr, programsErr, podsErr); err != nil {
 		return "", err
 	}
 
@@ -65,8 +64,7 @@ func RulesTable(testdata, publishedServers string) (string, error) {
 		name   string
 		starts []start
 	}{
-		{"real servers, published run", published},
-		{"real servers, tuning run", tuning},
+		{"real servers", published},
 		{"six real programs", programs},
 		{"synthetic loads in pods", pods},
 		{"simulated runtimes", runtimeStarts(!surges)},

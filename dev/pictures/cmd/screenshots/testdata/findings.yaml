@@ -10,49 +10,54 @@ items:
     namespace: default
   spec:
     containerName: node-exporter
-    detectedAt: "2027-01-03T03:48:38Z"
+    detectedAt: "2027-01-03T17:27:16Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0007
+      cpuUsageCores: 0.0018
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.3
       neededCPULimitSource: replicas
+      nextCPULimitCores: 0.85
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.5184
+      periodSeconds: 288
+      rareRequestDelaySeconds: 0.1219
+      readyCPUs: 0.7875
+      recommendedIsStep: true
       replicaSeverity: info
       replicas: 1
-      throttlePercentage: 20.5128
+      throttlePercentage: 49.3339
       worstPod: node-exporter-x7k2p
-      worstThrottlePercentage: 20.5128
-    finding: LimitTooLow
+      worstThrottlePercentage: 49.3339
+    finding: LimitUntold
     insights:
-    - Throttled in 20.5% of periods in the last 4 minutes at a CPU limit of 100m
+    - Throttled in 49.3% of periods in the last 5 minutes at a CPU limit of 100m
+    - The container often has more work than its limit allows, so its CPU demand is
+      not known yet
     severity: info
     workloadKind: DaemonSet
     workloadName: node-exporter
   status:
     columns:
-      impact: none measured
+      impact: rare requests +122ms
       limit: 100m
-      setTo: 300m
-      throttled: 21%
-      usage: 1m
+      setTo: 850m
+      throttled: 49%
+      usage: 2m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:48:38Z"
+    - lastTransitionTime: "2027-01-03T17:27:19Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 1
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:48:38Z"
+    firstSeen: "2027-01-03T17:27:19Z"
     impact:
+      rareRequestDelaySeconds: 0.1219
       type: NoMeasuredHarm
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:19Z"
     limitCores: 0.1
     observations:
     - evidence:
@@ -60,23 +65,25 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0007
+        cpuUsageCores: 0.0018
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.3
         neededCPULimitSource: replicas
+        nextCPULimitCores: 0.85
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.5184
+        periodSeconds: 288
+        rareRequestDelaySeconds: 0.1219
+        readyCPUs: 0.7875
+        recommendedIsStep: true
         replicaSeverity: info
         replicas: 1
-        throttlePercentage: 20.5128
+        throttlePercentage: 49.3339
         worstPod: node-exporter-x7k2p
-        worstThrottlePercentage: 20.5128
-      finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+        worstThrottlePercentage: 49.3339
+      finding: LimitUntold
+      observedAt: "2027-01-03T17:27:19Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     observedGeneration: 1
     patch: |
@@ -92,32 +99,30 @@ items:
             - name: node-exporter
               resources:
                 limits:
-                  cpu: 300m
+                  cpu: 850m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: prometheus-node
         percent: 100
-        threads: 2
-      samples: 34
+        threads: 4
+      samples: 175
     recommendations:
-    - action: increase_cpu_limits
+    - action: raise_and_remeasure
       command: kubectl set resources daemonset/node-exporter -n default -c node-exporter
-        --limits=cpu=300m
+        --limits=cpu=850m
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 850m. A rolling update replaces the pods,
         one at a time, and terminates each pod before its replacement starts.
-      explanation: This limit is expected to be enough for the load so far. The request
-        stays, so no more CPU is reserved.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.20512799999999998
-      reason: 'This limit is expected to be enough for the load so far. The request
-        stays, so no more CPU is reserved. Warning: the rollout terminates the only
-        pod before its replacement is ready, which causes downtime.'
-      suggestedValue: 300m
+      explanation: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      limitKind: Step
+      reason: 'This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved. Warning:
+        the rollout terminates the only pod before its replacement is ready, which
+        causes downtime.'
+      suggestedValue: 850m
       warnings: 'Warning: the rollout terminates the only pod before its replacement
         is ready, which causes downtime.'
     reporter: kernel-gossip-operator
@@ -125,14 +130,16 @@ items:
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0007
+      cpuUsageCores: 0.0018
       impact:
+        rareRequestDelaySeconds: 0.1219
         type: NoMeasuredHarm
       limitCores: 0.1
-      periodSeconds: 229
+      periodSeconds: 288
       pod: node-exporter-x7k2p
+      rareRequestDelaySeconds: 0.1219
       replicas: 1
-      throttlePercentage: 20.5128
+      throttlePercentage: 49.3339
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -143,114 +150,117 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2027-01-03T03:45:19Z"
+    detectedAt: "2027-01-03T17:22:19Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.2054
+        delaySeconds: 0.9725
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
-      cpuUsageCores: 0.0992
+      cpuUsageCores: 0.1116
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.85
+      neededCPULimitCores: 2.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.8289
+      periodSeconds: 288
+      readyCPUs: 1.1201
+      recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 8.3151
-        slowestSeconds: 0.324
-        slowestThrottledSeconds: 0.2102
-      throttleDelayLowerBoundSeconds: 0.0565
-      throttlePercentage: 17.1926
+        perSecond: 3.8632
+        slowestSeconds: 1.2907
+        slowestThrottledSeconds: 0.9513
+      throttleDelayLowerBoundSeconds: 0.0635
+      throttlePercentage: 44.9296
       worstPod: django-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 17.1926
+      worstThrottlePercentage: 44.9296
     finding: LimitTooLow
     insights:
-    - Throttled in 17.2% of periods in the last 4 minutes at a CPU limit of 250m
-    - The CPU limit delays the slowest 1% of requests by 210 ms
+    - Throttled in 44.9% of periods in the last 5 minutes at a CPU limit of 250m
+    - The CPU limit delays the slowest 1% of requests by 972 ms
     severity: warning
     workloadKind: Deployment
     workloadName: django
   status:
     columns:
-      impact: latency +210ms
+      impact: latency +972ms
       limit: 250m
-      setTo: 850m
-      throttled: 17%
-      usage: 99m
+      setTo: 2100m
+      throttled: 45%
+      usage: 112m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:40Z"
+    - lastTransitionTime: "2027-01-03T17:23:18Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 2
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:40Z"
+    firstSeen: "2027-01-03T17:23:18Z"
     impact:
-      delaySeconds: 0.2102
+      delaySeconds: 0.9725
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:39Z"
+    lastSeen: "2027-01-03T17:27:18Z"
     limitCores: 0.25
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.2054
+          delaySeconds: 0.9725
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.25
         cpuRequestCores: 0.125
-        cpuUsageCores: 0.0992
+        cpuUsageCores: 0.1116
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.85
+        neededCPULimitCores: 2.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.8289
+        periodSeconds: 288
+        readyCPUs: 1.1201
+        recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 8.3151
-          slowestSeconds: 0.324
-          slowestThrottledSeconds: 0.2102
-        throttleDelayLowerBoundSeconds: 0.0565
-        throttlePercentage: 17.1926
+          perSecond: 3.8632
+          slowestSeconds: 1.2907
+          slowestThrottledSeconds: 0.9513
+        throttleDelayLowerBoundSeconds: 0.0635
+        throttlePercentage: 44.9296
         worstPod: django-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 17.1926
+        worstThrottlePercentage: 44.9296
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:39Z"
+      observedAt: "2027-01-03T17:27:18Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.25
-        cpuUsageCores: 0.102
-        neededCPULimitCores: 0.85
+        cpuUsageCores: 0.0981
+        neededCPULimitCores: 2.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.095
-        readyCPUs: 1.93
+        periodSeconds: 60.099
+        readyCPUs: 2
+        recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 8.77
-          slowestSeconds: 0.2912
-          slowestThrottledSeconds: 0.2225
-        throttleDelayLowerBoundSeconds: 0.054
-        throttlePercentage: 18.41
+          perSecond: 3.78
+          slowestSeconds: 1.0999
+          slowestThrottledSeconds: 0.6813
+        throttleDelayLowerBoundSeconds: 0.0639
+        throttlePercentage: 42.71
         worstPod: django-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:45:40Z"
-      since: "2027-01-03T03:45:19Z"
+      observedAt: "2027-01-03T17:27:40Z"
+      since: "2027-01-03T17:22:19Z"
       source: Pods
     observedGeneration: 2
     patch: |
@@ -266,61 +276,61 @@ items:
             - name: django
               resources:
                 limits:
-                  cpu: 850m
+                  cpu: 2100m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.102
-      delaySeconds: 0.2225
+      cpuUsageCores: 0.0979
+      delaySeconds: 1.1047
       impact:
-        delaySeconds: 0.2225
-        lastSeen: "2027-01-03T03:48:39Z"
+        delaySeconds: 1.1047
+        lastSeen: "2027-01-03T17:27:18Z"
         type: DelayedRequests
       limitCores: 0.25
-      neededCPULimitCores: 0.85
+      neededCPULimitCores: 2.1
       pod: django-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 8.77
-      slowestRequestsSeconds: 0.2912
-      throttlePercentage: 18.41
+      requestsPerSecond: 3.82
+      slowestRequestsSeconds: 1.2332
+      throttlePercentage: 41.54
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: python3
         percent: 100
-        threads: 3
-      samples: 379
+        threads: 4
+      samples: 637
     recommendations:
-    - action: increase_cpu_limits
-      command: kubectl set resources deployment/django -n default -c django --limits=cpu=850m
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/django -n default -c django --limits=cpu=2100m
       confidence: medium
-      effect: Only the CPU limit changes, to 850m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.171926
-      reason: This limit is expected to be enough for the load so far. The request
-        stays, so no more CPU is reserved.
-      suggestedValue: 850m
+      effect: Only the CPU limit changes, to 2100m. A rolling update replaces the
+        pods, up to 1 at a time, and terminates each pod after its replacement is
+        ready.
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 2100m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.125
     templateLimitCores: 0.25
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0992
-      delaySeconds: 0.2102
+      cpuUsageCores: 0.1116
+      delaySeconds: 0.9513
       impact:
-        delaySeconds: 0.2102
+        delaySeconds: 0.9725
         type: DelayedRequests
       limitCores: 0.25
-      neededCPULimitCores: 0.85
-      periodSeconds: 229
+      neededCPULimitCores: 2.1
+      periodSeconds: 288
       pod: django-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 8.3151
-      slowestRequestsSeconds: 0.324
-      throttlePercentage: 17.1926
+      requestsPerSecond: 3.8632
+      slowestRequestsSeconds: 1.2907
+      throttlePercentage: 44.9296
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -331,121 +341,123 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2027-01-03T03:45:20Z"
+    detectedAt: "2027-01-03T17:22:58Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.0513
+        delaySeconds: 0.0784
         lowerBound: true
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0437
+      cpuUsageCores: 0.0446
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.3
+      neededCPULimitCores: 0.45
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      queueSeconds: 0.0941
-      readyCPUs: 0.8548
+      periodSeconds: 288
+      queueSeconds: 0.2265
+      readyCPUs: 1.0258
       recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 67.0501
-      throttleDelayLowerBoundSeconds: 0.051
-      throttlePercentage: 11.114
+        hiddenDelaySeconds: 0.078
+        perSecond: 38.2948
+      throttleDelayLowerBoundSeconds: 0.0778
+      throttlePercentage: 16.5839
       worstPod: etcd-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 11.114
+      worstThrottlePercentage: 16.5839
     finding: LimitTooLow
     insights:
-    - Throttled in 11.1% of periods in the last 4 minutes at a CPU limit of 100m
-    - The slowest 1% of requests lost at least 51 ms. Work queued behind the CPU limit
-      for about 90 ms, including any background work
+    - Throttled in 16.6% of periods in the last 5 minutes at a CPU limit of 100m
+    - The most affected 1% of requests lost at least 78 ms. Work queued behind the
+      CPU limit for about 200 ms, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: etcd
   status:
     columns:
-      impact: latency >51ms, queued ~90ms
+      impact: latency >78ms, queued ~200ms
       limit: 100m
-      setTo: 300m
-      throttled: 11%
-      usage: 44m
+      setTo: 450m
+      throttled: 17%
+      usage: 45m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:38Z"
+    - lastTransitionTime: "2027-01-03T17:23:18Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 2
+      observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:38Z"
+    firstSeen: "2027-01-03T17:23:18Z"
     impact:
-      delaySeconds: 0.0513
+      delaySeconds: 0.0784
       lowerBound: true
-      queueSeconds: 0.0941
+      queueSeconds: 0.2265
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:20Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.0513
+          delaySeconds: 0.0784
           lowerBound: true
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0437
+        cpuUsageCores: 0.0446
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.3
+        neededCPULimitCores: 0.45
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        queueSeconds: 0.0941
-        readyCPUs: 0.8548
+        periodSeconds: 288
+        queueSeconds: 0.2265
+        readyCPUs: 1.0258
         recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 67.0501
-        throttleDelayLowerBoundSeconds: 0.051
-        throttlePercentage: 11.114
+          hiddenDelaySeconds: 0.078
+          perSecond: 38.2948
+        throttleDelayLowerBoundSeconds: 0.0778
+        throttlePercentage: 16.5839
         worstPod: etcd-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 11.114
+        worstThrottlePercentage: 16.5839
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+      observedAt: "2027-01-03T17:27:20Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0432
-        neededCPULimitCores: 0.3
+        cpuUsageCores: 0.0458
+        neededCPULimitCores: 0.45
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.068
-        queueSeconds: 0.1008
-        readyCPUs: 1.89
+        periodSeconds: 60.094
+        queueSeconds: 0.2094
+        readyCPUs: 1.98
         recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 65.8
-        throttleDelayLowerBoundSeconds: 0.0513
-        throttlePercentage: 10.48
+          perSecond: 38.19
+        throttleDelayLowerBoundSeconds: 0.0789
+        throttlePercentage: 16.97
         worstPod: etcd-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:45:38Z"
-      since: "2027-01-03T03:45:20Z"
+      observedAt: "2027-01-03T17:25:17Z"
+      since: "2027-01-03T17:22:58Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 3
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -459,26 +471,26 @@ items:
             - name: etcd
               resources:
                 limits:
-                  cpu: 300m
+                  cpu: 450m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0432
+      cpuUsageCores: 0.0458
       delayIsLowerBound: true
-      delaySeconds: 0.0513
+      delaySeconds: 0.0789
       impact:
-        delaySeconds: 0.0513
-        lastSeen: "2027-01-03T03:48:38Z"
+        delaySeconds: 0.0789
+        lastSeen: "2027-01-03T17:27:20Z"
         lowerBound: true
-        queueSeconds: 0.1008
+        queueSeconds: 0.2094
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.3
+      neededCPULimitCores: 0.45
       pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.1008
+      queueSeconds: 0.2094
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 65.8
-      throttlePercentage: 10.48
+      requestsPerSecond: 38.19
+      throttlePercentage: 16.97
     phase: Active
     quotaUse:
       groups:
@@ -486,39 +498,172 @@ items:
         name: etcd
         percent: 100
         threads: 5
-      samples: 203
+      samples: 309
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=300m
+      command: kubectl set resources deployment/etcd -n default -c etcd --limits=cpu=450m
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 450m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
+      suggestedValue: 450m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0437
+      cpuUsageCores: 0.0446
       delayIsLowerBound: true
-      delaySeconds: 0.051
+      delaySeconds: 0.078
       impact:
-        delaySeconds: 0.0513
+        delaySeconds: 0.0784
         lowerBound: true
-        queueSeconds: 0.0941
+        queueSeconds: 0.2265
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.3
-      periodSeconds: 229
+      neededCPULimitCores: 0.45
+      periodSeconds: 288
       pod: etcd-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.0941
+      queueSeconds: 0.2265
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 67.0501
-      throttlePercentage: 11.114
+      requestsPerSecond: 38.2948
+      throttlePercentage: 16.5839
+- apiVersion: kernel-gossip.dev/v1alpha1
+  kind: WorkloadWhisper
+  metadata:
+    labels:
+      app.kubernetes.io/managed-by: kernel-gossip
+      kernel-gossip.dev/workload-hash: 4ea5ee68fe
+    name: deployment.gateway.gateway
+    namespace: default
+  spec:
+    containerName: gateway
+    detectedAt: "2027-01-03T17:27:16Z"
+    evidence:
+      affectedReplicas: 1
+      budgetPercentage: 1
+      cpuLimitCores: 0.1
+      cpuRequestCores: 0.05
+      cpuUsageCores: 0.0512
+      measuredReplicas: 1
+      memoryLimitHits: 0
+      neededCPULimitCores: 0.35
+      neededCPULimitSource: replicas
+      nodeCPUs: 2
+      periodSeconds: 288
+      readyCPUs: 0.6363
+      recommendedIsStep: true
+      replicaSeverity: info
+      replicas: 1
+      requests:
+        belowThreshold: true
+        perSecond: 7.3193
+      throttlePercentage: 23.6745
+      worstPod: gateway-5d8f7c9b6d-x7k2p
+      worstThrottlePercentage: 23.6745
+    finding: LimitTooLow
+    insights:
+    - Throttled in 23.7% of periods in the last 5 minutes at a CPU limit of 100m
+    severity: info
+    workloadKind: Deployment
+    workloadName: gateway
+  status:
+    columns:
+      impact: none measured
+      limit: 100m
+      setTo: 350m
+      throttled: 24%
+      usage: 51m
+    conditions:
+    - lastTransitionTime: "2027-01-03T17:27:19Z"
+      message: the metrics in Prometheus show the problem
+      observedGeneration: 1
+      reason: Measured
+      status: "True"
+      type: Active
+    firstSeen: "2027-01-03T17:27:19Z"
+    impact:
+      type: NoMeasuredHarm
+    lastSeen: "2027-01-03T17:27:19Z"
+    limitCores: 0.1
+    observations:
+    - evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.1
+        cpuRequestCores: 0.05
+        cpuUsageCores: 0.0512
+        measuredReplicas: 1
+        memoryLimitHits: 0
+        neededCPULimitCores: 0.35
+        neededCPULimitSource: replicas
+        nodeCPUs: 2
+        periodSeconds: 288
+        readyCPUs: 0.6363
+        recommendedIsStep: true
+        replicaSeverity: info
+        replicas: 1
+        requests:
+          belowThreshold: true
+          perSecond: 7.3193
+        throttlePercentage: 23.6745
+        worstPod: gateway-5d8f7c9b6d-x7k2p
+        worstThrottlePercentage: 23.6745
+      finding: LimitTooLow
+      observedAt: "2027-01-03T17:27:19Z"
+      reporter: kernel-gossip-operator
+      since: "2027-01-03T17:27:16Z"
+      source: Prometheus
+    observedGeneration: 1
+    patch: |
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata:
+        name: gateway
+        namespace: default
+      spec:
+        template:
+          spec:
+            containers:
+            - name: gateway
+              resources:
+                limits:
+                  cpu: 350m
+    phase: Active
+    quotaUse:
+      groups:
+      - kind: threads
+        name: node
+        percent: 100
+        threads: 5
+      samples: 2405
+    recommendations:
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/gateway -n default -c gateway --limits=cpu=350m
+      confidence: medium
+      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
+        up to 1 at a time, and terminates each pod after its replacement is ready.
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 350m
+    reporter: kernel-gossip-operator
+    requestWithoutLimitCores: 0.05
+    templateLimitCores: 0.1
+    worstReplica:
+      affectedReplicas: 1
+      cpuUsageCores: 0.0512
+      impact:
+        type: NoMeasuredHarm
+      limitCores: 0.1
+      periodSeconds: 288
+      pod: gateway-5d8f7c9b6d-x7k2p
+      replicas: 1
+      requestsPerSecond: 7.3193
+      throttlePercentage: 23.6745
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -529,119 +674,119 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2027-01-03T03:45:19Z"
+    detectedAt: "2027-01-03T17:22:57Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.2074
+        delaySeconds: 0.337
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0666
+      cpuUsageCores: 0.0677
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.3
+      neededCPULimitCores: 0.35
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.5915
+      periodSeconds: 288
+      readyCPUs: 0.8902
       recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 47.9871
-        slowestSeconds: 0.1826
-        slowestThrottledSeconds: 0.1742
-      throttleDelayLowerBoundSeconds: 0.0401
-      throttlePercentage: 18.2722
+        perSecond: 16.4246
+        slowestSeconds: 0.4112
+        slowestThrottledSeconds: 0.3894
+      throttleDelayLowerBoundSeconds: 0.0739
+      throttlePercentage: 40.5646
       worstPod: haproxy-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 18.2722
+      worstThrottlePercentage: 40.5646
     finding: LimitTooLow
     insights:
-    - Throttled in 18.3% of periods in the last 4 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 207 ms
+    - Throttled in 40.6% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 389 ms
     severity: warning
     workloadKind: Deployment
     workloadName: haproxy
   status:
     columns:
-      impact: latency +207ms
+      impact: latency +389ms
       limit: 100m
-      setTo: 300m
-      throttled: 18%
-      usage: 67m
+      setTo: 350m
+      throttled: 41%
+      usage: 68m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:39Z"
+    - lastTransitionTime: "2027-01-03T17:23:18Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 5
+      observedGeneration: 4
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:39Z"
+    firstSeen: "2027-01-03T17:23:18Z"
     impact:
-      delaySeconds: 0.2074
+      delaySeconds: 0.3894
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:18Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.2074
+          delaySeconds: 0.337
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0666
+        cpuUsageCores: 0.0677
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.3
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.5915
+        periodSeconds: 288
+        readyCPUs: 0.8902
         recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 47.9871
-          slowestSeconds: 0.1826
-          slowestThrottledSeconds: 0.1742
-        throttleDelayLowerBoundSeconds: 0.0401
-        throttlePercentage: 18.2722
+          perSecond: 16.4246
+          slowestSeconds: 0.4112
+          slowestThrottledSeconds: 0.3894
+        throttleDelayLowerBoundSeconds: 0.0739
+        throttlePercentage: 40.5646
         worstPod: haproxy-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 18.2722
+        worstThrottlePercentage: 40.5646
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+      observedAt: "2027-01-03T17:27:18Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0626
-        neededCPULimitCores: 0.3
+        cpuUsageCores: 0.0774
+        neededCPULimitCores: 0.35
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.082
-        readyCPUs: 1.95
+        periodSeconds: 60.132
+        readyCPUs: 1.96
         recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 49.43
-          slowestSeconds: 0.1916
-          slowestThrottledSeconds: 0.1827
-        throttleDelayLowerBoundSeconds: 0.0367
-        throttlePercentage: 8.32
+          perSecond: 16.66
+          slowestSeconds: 0.4246
+          slowestThrottledSeconds: 0.4021
+        throttleDelayLowerBoundSeconds: 0.0751
+        throttlePercentage: 54.53
         worstPod: haproxy-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:11Z"
-      since: "2027-01-03T03:45:19Z"
+      observedAt: "2027-01-03T17:26:29Z"
+      since: "2027-01-03T17:22:57Z"
       source: Pods
-    observedGeneration: 5
+    observedGeneration: 4
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -655,23 +800,23 @@ items:
             - name: haproxy
               resources:
                 limits:
-                  cpu: 300m
+                  cpu: 350m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0779
-      delaySeconds: 0.2462
+      cpuUsageCores: 0.0774
+      delaySeconds: 0.4021
       impact:
-        delaySeconds: 0.2462
-        lastSeen: "2027-01-03T03:48:11Z"
+        delaySeconds: 0.4021
+        lastSeen: "2027-01-03T17:27:18Z"
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.3
+      neededCPULimitCores: 0.35
       pod: haproxy-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 49.8
-      slowestRequestsSeconds: 0.2601
-      throttlePercentage: 38
+      requestsPerSecond: 16.66
+      slowestRequestsSeconds: 0.4246
+      throttlePercentage: 54.53
     phase: Active
     quotaUse:
       groups:
@@ -679,36 +824,36 @@ items:
         name: haproxy
         percent: 100
         threads: 2
-      samples: 399
+      samples: 762
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=300m
+      command: kubectl set resources deployment/haproxy -n default -c haproxy --limits=cpu=350m
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
+      suggestedValue: 350m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0666
-      delaySeconds: 0.1742
+      cpuUsageCores: 0.0677
+      delaySeconds: 0.3894
       impact:
-        delaySeconds: 0.2074
+        delaySeconds: 0.3894
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.3
-      periodSeconds: 229
+      neededCPULimitCores: 0.35
+      periodSeconds: 288
       pod: haproxy-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 47.9871
-      slowestRequestsSeconds: 0.1826
-      throttlePercentage: 18.2722
+      requestsPerSecond: 16.4246
+      slowestRequestsSeconds: 0.4112
+      throttlePercentage: 40.5646
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -719,121 +864,123 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2027-01-03T03:45:19Z"
+    detectedAt: "2027-01-03T17:22:33Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.0822
+        delaySeconds: 0.1
         lowerBound: true
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
-      cpuUsageCores: 0.0259
+      cpuUsageCores: 0.0241
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.15
+      neededCPULimitCores: 0.3
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      queueSeconds: 0.1819
-      readyCPUs: 0.5713
+      periodSeconds: 288
+      queueSeconds: 0.6409
+      readyCPUs: 1.0001
       recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 205.5079
-      throttleDelayLowerBoundSeconds: 0.0837
-      throttlePercentage: 27.7926
+        hiddenDelaySeconds: 0.1
+        perSecond: 54.3195
+      throttleDelayLowerBoundSeconds: 0.1
+      throttlePercentage: 49.8071
       worstPod: knot-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 27.7926
+      worstThrottlePercentage: 49.8071
     finding: LimitTooLow
     insights:
-    - Throttled in 27.8% of periods in the last 4 minutes at a CPU limit of 50m
-    - The slowest 1% of requests lost at least 82 ms. Work queued behind the CPU limit
-      for about 200 ms, including any background work
+    - Throttled in 49.8% of periods in the last 5 minutes at a CPU limit of 50m
+    - The most affected 1% of requests lost at least 100 ms. Work queued behind the
+      CPU limit for about 600 ms, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: knot
   status:
     columns:
-      impact: latency >82ms, queued ~200ms
+      impact: latency >100ms, queued ~600ms
       limit: 50m
-      setTo: 150m
-      throttled: 28%
-      usage: 26m
+      setTo: 300m
+      throttled: 50%
+      usage: 24m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:39Z"
+    - lastTransitionTime: "2027-01-03T17:23:17Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 2
+      observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:39Z"
+    firstSeen: "2027-01-03T17:23:17Z"
     impact:
-      delaySeconds: 0.0822
+      delaySeconds: 0.1
       lowerBound: true
-      queueSeconds: 0.1819
+      queueSeconds: 0.6409
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:19Z"
     limitCores: 0.05
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.0822
+          delaySeconds: 0.1
           lowerBound: true
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.05
         cpuRequestCores: 0.025
-        cpuUsageCores: 0.0259
+        cpuUsageCores: 0.0241
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.15
+        neededCPULimitCores: 0.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        queueSeconds: 0.1819
-        readyCPUs: 0.5713
+        periodSeconds: 288
+        queueSeconds: 0.6409
+        readyCPUs: 1.0001
         recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 205.5079
-        throttleDelayLowerBoundSeconds: 0.0837
-        throttlePercentage: 27.7926
+          hiddenDelaySeconds: 0.1
+          perSecond: 54.3195
+        throttleDelayLowerBoundSeconds: 0.1
+        throttlePercentage: 49.8071
         worstPod: knot-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 27.7926
+        worstThrottlePercentage: 49.8071
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+      observedAt: "2027-01-03T17:27:19Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.05
-        cpuUsageCores: 0.0263
-        neededCPULimitCores: 0.15
+        cpuUsageCores: 0.0257
+        neededCPULimitCores: 0.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.068
-        queueSeconds: 0.1906
-        readyCPUs: 1.74
+        periodSeconds: 60.096
+        queueSeconds: 0.5352
+        readyCPUs: 1.97
         recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 222.63
-        throttleDelayLowerBoundSeconds: 0.0813
-        throttlePercentage: 29.39
+          perSecond: 56.62
+        throttleDelayLowerBoundSeconds: 0.0971
+        throttlePercentage: 56.38
         worstPod: knot-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:45:39Z"
-      since: "2027-01-03T03:45:19Z"
+      observedAt: "2027-01-03T17:25:09Z"
+      since: "2027-01-03T17:22:33Z"
       source: Pods
-    observedGeneration: 2
+    observedGeneration: 3
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -847,47 +994,47 @@ items:
             - name: knot
               resources:
                 limits:
-                  cpu: 150m
+                  cpu: 300m
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: knotd
         percent: 100
-        threads: 3
-      samples: 402
+        threads: 5
+      samples: 488
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=150m
+      command: kubectl set resources deployment/knot -n default -c knot --limits=cpu=300m
       confidence: medium
-      effect: Only the CPU limit changes, to 150m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 300m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 150m
+      suggestedValue: 300m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.025
     templateLimitCores: 0.05
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0259
+      cpuUsageCores: 0.0241
       delayIsLowerBound: true
-      delaySeconds: 0.0837
+      delaySeconds: 0.1
       impact:
-        delaySeconds: 0.0822
+        delaySeconds: 0.1
         lowerBound: true
-        queueSeconds: 0.1819
+        queueSeconds: 0.6409
         type: DelayedRequests
       limitCores: 0.05
-      neededCPULimitCores: 0.15
-      periodSeconds: 229
+      neededCPULimitCores: 0.3
+      periodSeconds: 288
       pod: knot-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.1819
+      queueSeconds: 0.6409
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 205.5079
-      throttlePercentage: 27.7926
+      requestsPerSecond: 54.3195
+      throttlePercentage: 49.8071
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -898,119 +1045,119 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2027-01-03T03:44:42Z"
+    detectedAt: "2027-01-03T17:22:19Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 1.9208
+        delaySeconds: 2.6011
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0734
+      cpuUsageCores: 0.0725
       measuredReplicas: 1
       memoryLimitHits: 0
       neededCPULimitCores: 1.1
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 1.1455
+      periodSeconds: 288
+      readyCPUs: 1.4225
       recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 16.1218
-        slowestSeconds: 2.2165
-        slowestThrottledSeconds: 1.9045
-      throttleDelayLowerBoundSeconds: 0.088
-      throttlePercentage: 49.1986
+        perSecond: 5.3404
+        slowestSeconds: 2.9992
+        slowestThrottledSeconds: 2.5229
+      throttleDelayLowerBoundSeconds: 0.092
+      throttlePercentage: 71.1813
       worstPod: php-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 49.1986
+      worstThrottlePercentage: 71.1813
     finding: LimitTooLow
     insights:
-    - Throttled in 49.2% of periods in the last 4 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 1.9 s
+    - Throttled in 71.2% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 2.6 s
     severity: warning
     workloadKind: Deployment
     workloadName: php
   status:
     columns:
-      impact: latency +1.9s
+      impact: latency +2.6s
       limit: 100m
       setTo: 1100m
-      throttled: 49%
-      usage: 73m
+      throttled: 71%
+      usage: 72m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:39Z"
+    - lastTransitionTime: "2027-01-03T17:23:18Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 5
+      observedGeneration: 4
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:39Z"
+    firstSeen: "2027-01-03T17:23:18Z"
     impact:
-      delaySeconds: 1.9208
+      delaySeconds: 2.6011
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:17Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 1.9208
+          delaySeconds: 2.6011
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0734
+        cpuUsageCores: 0.0725
         measuredReplicas: 1
         memoryLimitHits: 0
         neededCPULimitCores: 1.1
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 1.1455
+        periodSeconds: 288
+        readyCPUs: 1.4225
         recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 16.1218
-          slowestSeconds: 2.2165
-          slowestThrottledSeconds: 1.9045
-        throttleDelayLowerBoundSeconds: 0.088
-        throttlePercentage: 49.1986
+          perSecond: 5.3404
+          slowestSeconds: 2.9992
+          slowestThrottledSeconds: 2.5229
+        throttleDelayLowerBoundSeconds: 0.092
+        throttlePercentage: 71.1813
         worstPod: php-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 49.1986
+        worstThrottlePercentage: 71.1813
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+      observedAt: "2027-01-03T17:27:17Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0701
-        neededCPULimitCores: 1.1
+        cpuUsageCores: 0.0689
         neededCPULimitSource: replicas
+        nextCPULimitCores: 1.1
         nodeCPUs: 2
-        periodSeconds: 60.07
+        periodSeconds: 60.14
         readyCPUs: 1.99
         recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 16.34
-          slowestSeconds: 2.2371
-          slowestThrottledSeconds: 1.9208
-        throttleDelayLowerBoundSeconds: 0.0886
-        throttlePercentage: 40.34
+          perSecond: 5.25
+          slowestSeconds: 2.7136
+          slowestThrottledSeconds: 2.3387
+        throttleDelayLowerBoundSeconds: 0.0923
+        throttlePercentage: 70.14
         worstPod: php-5d8f7c9b6d-x7k2p
-      finding: LimitTooLow
-      observedAt: "2027-01-03T03:47:44Z"
-      since: "2027-01-03T03:44:42Z"
+      finding: LimitUntold
+      observedAt: "2027-01-03T17:25:49Z"
+      since: "2027-01-03T17:22:19Z"
       source: Pods
-    observedGeneration: 5
+    observedGeneration: 4
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1025,34 +1172,18 @@ items:
               resources:
                 limits:
                   cpu: 1100m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0812
-      delaySeconds: 1.9208
-      impact:
-        delaySeconds: 1.9208
-        lastSeen: "2027-01-03T03:47:44Z"
-        type: DelayedRequests
-      limitCores: 0.1
-      neededCPULimitCores: 0.3
-      pod: php-5d8f7c9b6d-x7k2p
-      recommendedIsStep: true
-      replicas: 1
-      requestsPerSecond: 15.88
-      slowestRequestsSeconds: 2.2371
-      throttlePercentage: 67.4
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: php-fpm8.2
-        percent: 91
+        percent: 96
         threads: 6
       - kind: threads
         name: nginx
-        percent: 9
+        percent: 4
         threads: 2
-      samples: 1124
+      samples: 1134
     recommendations:
     - action: raise_and_remeasure
       command: kubectl set resources deployment/php -n default -c php --limits=cpu=1100m
@@ -1069,20 +1200,20 @@ items:
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0734
-      delaySeconds: 1.9045
+      cpuUsageCores: 0.0725
+      delaySeconds: 2.5229
       impact:
-        delaySeconds: 1.9208
+        delaySeconds: 2.6011
         type: DelayedRequests
       limitCores: 0.1
       neededCPULimitCores: 1.1
-      periodSeconds: 229
+      periodSeconds: 288
       pod: php-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 16.1218
-      slowestRequestsSeconds: 2.2165
-      throttlePercentage: 49.1986
+      requestsPerSecond: 5.3404
+      slowestRequestsSeconds: 2.9992
+      throttlePercentage: 71.1813
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1093,117 +1224,114 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2027-01-03T03:45:20Z"
+    detectedAt: "2027-01-03T17:22:58Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.2376
+        delaySeconds: 0.9536
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
-      cpuUsageCores: 0.0765
+      cpuUsageCores: 0.09
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.75
+      neededCPULimitCores: 1.3
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 1.0241
-      recommendedIsStep: true
+      periodSeconds: 288
+      readyCPUs: 1.1253
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 16.5977
-        slowestSeconds: 0.3175
-        slowestThrottledSeconds: 0.2321
-      throttleDelayLowerBoundSeconds: 0.0542
-      throttlePercentage: 13.8227
+        perSecond: 7.1333
+        slowestSeconds: 1.2989
+        slowestThrottledSeconds: 0.9667
+      throttleDelayLowerBoundSeconds: 0.0684
+      throttlePercentage: 35.2814
       worstPod: prometheus-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 13.8227
+      worstThrottlePercentage: 35.2814
     finding: LimitTooLow
     insights:
-    - Throttled in 13.8% of periods in the last 4 minutes at a CPU limit of 200m
-    - The CPU limit delays the slowest 1% of requests by 238 ms
+    - Throttled in 35.3% of periods in the last 5 minutes at a CPU limit of 200m
+    - The CPU limit delays the slowest 1% of requests by 967 ms
     severity: warning
     workloadKind: Deployment
     workloadName: prometheus
   status:
     columns:
-      impact: latency +238ms
+      impact: latency +967ms
       limit: 200m
-      setTo: 750m
-      throttled: 14%
-      usage: 76m
+      setTo: 1300m
+      throttled: 35%
+      usage: 90m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:40Z"
+    - lastTransitionTime: "2027-01-03T17:23:17Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 2
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:40Z"
+    firstSeen: "2027-01-03T17:23:17Z"
     impact:
-      delaySeconds: 0.2376
+      delaySeconds: 0.9667
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:19Z"
     limitCores: 0.2
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.2376
+          delaySeconds: 0.9536
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.2
         cpuRequestCores: 0.1
-        cpuUsageCores: 0.0765
+        cpuUsageCores: 0.09
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.75
+        neededCPULimitCores: 1.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 1.0241
-        recommendedIsStep: true
+        periodSeconds: 288
+        readyCPUs: 1.1253
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 16.5977
-          slowestSeconds: 0.3175
-          slowestThrottledSeconds: 0.2321
-        throttleDelayLowerBoundSeconds: 0.0542
-        throttlePercentage: 13.8227
+          perSecond: 7.1333
+          slowestSeconds: 1.2989
+          slowestThrottledSeconds: 0.9667
+        throttleDelayLowerBoundSeconds: 0.0684
+        throttlePercentage: 35.2814
         worstPod: prometheus-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 13.8227
+        worstThrottlePercentage: 35.2814
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+      observedAt: "2027-01-03T17:27:19Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.2
-        cpuUsageCores: 0.0777
-        neededCPULimitCores: 0.75
+        cpuUsageCores: 0.0832
+        neededCPULimitCores: 1.3
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.094
-        readyCPUs: 1.95
-        recommendedIsStep: true
+        periodSeconds: 60.059
+        readyCPUs: 1.99
         replicaSeverity: warning
         requests:
-          perSecond: 16.68
-          slowestSeconds: 0.3261
-          slowestThrottledSeconds: 0.2465
-        throttleDelayLowerBoundSeconds: 0.0507
-        throttlePercentage: 14.38
+          perSecond: 7.21
+          slowestSeconds: 1.1909
+          slowestThrottledSeconds: 0.9809
+        throttleDelayLowerBoundSeconds: 0.0607
+        throttlePercentage: 34.02
         worstPod: prometheus-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:45:40Z"
-      since: "2027-01-03T03:45:20Z"
+      observedAt: "2027-01-03T17:23:17Z"
+      since: "2027-01-03T17:22:58Z"
       source: Pods
     observedGeneration: 2
     patch: |
@@ -1219,23 +1347,22 @@ items:
             - name: prometheus
               resources:
                 limits:
-                  cpu: 750m
+                  cpu: 1300m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0777
-      delaySeconds: 0.2465
+      cpuUsageCores: 0.0832
+      delaySeconds: 0.9809
       impact:
-        delaySeconds: 0.2465
-        lastSeen: "2027-01-03T03:48:38Z"
+        delaySeconds: 0.9809
+        lastSeen: "2027-01-03T17:27:19Z"
         type: DelayedRequests
       limitCores: 0.2
-      neededCPULimitCores: 0.75
+      neededCPULimitCores: 1.3
       pod: prometheus-5d8f7c9b6d-x7k2p
-      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 16.68
-      slowestRequestsSeconds: 0.3261
-      throttlePercentage: 14.38
+      requestsPerSecond: 7.21
+      slowestRequestsSeconds: 1.1909
+      throttlePercentage: 34.02
     phase: Active
     quotaUse:
       groups:
@@ -1243,37 +1370,40 @@ items:
         name: prometheus
         percent: 100
         threads: 5
-      samples: 305
+      samples: 616
     recommendations:
-    - action: raise_and_remeasure
+    - action: increase_cpu_limits
       command: kubectl set resources deployment/prometheus -n default -c prometheus
-        --limits=cpu=750m
+        --limits=cpu=1300m
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 750m
+      effect: Only the CPU limit changes, to 1300m. A rolling update replaces the
+        pods, up to 1 at a time, and terminates each pod after its replacement is
+        ready.
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.35281399999999996
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
+      suggestedValue: 1300m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.1
     templateLimitCores: 0.2
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0765
-      delaySeconds: 0.2321
+      cpuUsageCores: 0.09
+      delaySeconds: 0.9667
       impact:
-        delaySeconds: 0.2376
+        delaySeconds: 0.9667
         type: DelayedRequests
       limitCores: 0.2
-      neededCPULimitCores: 0.75
-      periodSeconds: 229
+      neededCPULimitCores: 1.3
+      periodSeconds: 288
       pod: prometheus-5d8f7c9b6d-x7k2p
-      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 16.5977
-      slowestRequestsSeconds: 0.3175
-      throttlePercentage: 13.8227
+      requestsPerSecond: 7.1333
+      slowestRequestsSeconds: 1.2989
+      throttlePercentage: 35.2814
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1284,117 +1414,117 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2027-01-03T03:45:21Z"
+    detectedAt: "2027-01-03T17:22:58Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.2028
+        delaySeconds: 1.1551
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
-      cpuUsageCores: 0.0439
+      cpuUsageCores: 0.0427
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.35
+      neededCPULimitCores: 0.5
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.5524
+      periodSeconds: 288
+      readyCPUs: 0.7537
       recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 17.3113
-        slowestSeconds: 0.2362
-        slowestThrottledSeconds: 0.1784
-      throttleDelayLowerBoundSeconds: 0.0601
-      throttlePercentage: 11.5443
+        perSecond: 5.6281
+        slowestSeconds: 1.2472
+        slowestThrottledSeconds: 1.0274
+      throttleDelayLowerBoundSeconds: 0.0762
+      throttlePercentage: 31.9719
       worstPod: puma-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 11.5443
+      worstThrottlePercentage: 31.9719
     finding: LimitTooLow
     insights:
-    - Throttled in 11.5% of periods in the last 4 minutes at a CPU limit of 100m
-    - The CPU limit delays the slowest 1% of requests by 203 ms
+    - Throttled in 32.0% of periods in the last 5 minutes at a CPU limit of 100m
+    - The CPU limit delays the slowest 1% of requests by 1.2 s
     severity: warning
     workloadKind: Deployment
     workloadName: puma
   status:
     columns:
-      impact: latency +203ms
+      impact: latency +1.2s
       limit: 100m
-      setTo: 350m
-      throttled: 12%
-      usage: 44m
+      setTo: 500m
+      throttled: 32%
+      usage: 43m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:39Z"
+    - lastTransitionTime: "2027-01-03T17:23:17Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:39Z"
+    firstSeen: "2027-01-03T17:23:17Z"
     impact:
-      delaySeconds: 0.2028
+      delaySeconds: 1.1551
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:38Z"
+    lastSeen: "2027-01-03T17:27:18Z"
     limitCores: 0.1
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.2028
+          delaySeconds: 1.1551
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.1
         cpuRequestCores: 0.05
-        cpuUsageCores: 0.0439
+        cpuUsageCores: 0.0427
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.35
+        neededCPULimitCores: 0.5
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.5524
+        periodSeconds: 288
+        readyCPUs: 0.7537
         recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 17.3113
-          slowestSeconds: 0.2362
-          slowestThrottledSeconds: 0.1784
-        throttleDelayLowerBoundSeconds: 0.0601
-        throttlePercentage: 11.5443
+          perSecond: 5.6281
+          slowestSeconds: 1.2472
+          slowestThrottledSeconds: 1.0274
+        throttleDelayLowerBoundSeconds: 0.0762
+        throttlePercentage: 31.9719
         worstPod: puma-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 11.5443
+        worstThrottlePercentage: 31.9719
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:38Z"
+      observedAt: "2027-01-03T17:27:18Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.1
-        cpuUsageCores: 0.0408
-        neededCPULimitCores: 0.35
+        cpuUsageCores: 0.0421
+        neededCPULimitCores: 0.5
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.074
+        periodSeconds: 60.087
         readyCPUs: 1
         recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 17.38
-          slowestSeconds: 0.2595
-          slowestThrottledSeconds: 0.1977
-        throttleDelayLowerBoundSeconds: 0.06
-        throttlePercentage: 9.9
+          perSecond: 5.42
+          slowestSeconds: 1.5701
+          slowestThrottledSeconds: 1.33
+        throttleDelayLowerBoundSeconds: 0.0758
+        throttlePercentage: 31.78
         worstPod: puma-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:47:43Z"
-      since: "2027-01-03T03:45:21Z"
+      observedAt: "2027-01-03T17:23:47Z"
+      since: "2027-01-03T17:22:58Z"
       source: Pods
     observedGeneration: 3
     patch: |
@@ -1410,64 +1540,64 @@ items:
             - name: puma
               resources:
                 limits:
-                  cpu: 350m
+                  cpu: 500m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0412
-      delaySeconds: 0.2705
+      cpuUsageCores: 0.0421
+      delaySeconds: 1.33
       impact:
-        delaySeconds: 0.2705
-        lastSeen: "2027-01-03T03:47:43Z"
+        delaySeconds: 1.33
+        lastSeen: "2027-01-03T17:27:18Z"
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.35
+      neededCPULimitCores: 0.5
       pod: puma-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 16.46
-      slowestRequestsSeconds: 0.3737
-      throttlePercentage: 10.52
+      requestsPerSecond: 5.42
+      slowestRequestsSeconds: 1.5701
+      throttlePercentage: 31.78
     phase: Active
     quotaUse:
       groups:
       - kind: threads
         name: puma srv tp *
-        percent: 99
+        percent: 98
         threads: 5
       - kind: threads
         name: puma reactor
-        percent: 1
+        percent: 2
         threads: 1
-      samples: 245
+      samples: 554
     recommendations:
     - action: raise_and_remeasure
-      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=350m
+      command: kubectl set resources deployment/puma -n default -c puma --limits=cpu=500m
       confidence: medium
-      effect: Only the CPU limit changes, to 350m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 500m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 350m
+      suggestedValue: 500m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.05
     templateLimitCores: 0.1
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0439
-      delaySeconds: 0.1784
+      cpuUsageCores: 0.0427
+      delaySeconds: 1.0274
       impact:
-        delaySeconds: 0.2028
+        delaySeconds: 1.1551
         type: DelayedRequests
       limitCores: 0.1
-      neededCPULimitCores: 0.35
-      periodSeconds: 229
+      neededCPULimitCores: 0.5
+      periodSeconds: 288
       pod: puma-5d8f7c9b6d-x7k2p
       recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 17.3113
-      slowestRequestsSeconds: 0.2362
-      throttlePercentage: 11.5443
+      requestsPerSecond: 5.6281
+      slowestRequestsSeconds: 1.2472
+      throttlePercentage: 31.9719
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1478,54 +1608,53 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2027-01-03T03:44:45Z"
+    detectedAt: "2027-01-03T17:22:19Z"
     evidence:
       affectedReplicas: 1
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0917
+      cpuUsageCores: 0.0871
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.5
+      neededCPULimitCores: 0.9
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      queueSeconds: 0.332
-      readyCPUs: 0.7499
-      recommendedIsStep: true
-      replicaSeverity: info
+      periodSeconds: 288
+      queueSeconds: 0.8426
+      readyCPUs: 0.8403
+      replicaSeverity: warning
       replicas: 1
-      throttlePercentage: 36.34
+      throttlePercentage: 57.83
       worstPod: sidekiq-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 36.34
+      worstThrottlePercentage: 57.83
     finding: LimitTooLow
     insights:
-    - Throttled in 36.3% of periods in the last 4 minutes at a CPU limit of 150m
-    - Work queued behind the CPU limit for about 300 ms, including any background
+    - Throttled in 57.8% of periods in the last 5 minutes at a CPU limit of 150m
+    - Work queued behind the CPU limit for about 800 ms, including any background
       work
-    severity: info
+    severity: warning
     workloadKind: Deployment
     workloadName: sidekiq
   status:
     columns:
-      impact: queued ~300ms
+      impact: queued ~800ms
       limit: 150m
-      setTo: 500m
-      throttled: 36%
-      usage: 92m
+      setTo: 900m
+      throttled: 58%
+      usage: 87m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:46Z"
+    - lastTransitionTime: "2027-01-03T17:23:21Z"
       message: the metrics in Prometheus show the problem
       observedGeneration: 3
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:46Z"
+    firstSeen: "2027-01-03T17:23:21Z"
     impact:
-      queueSeconds: 0.332
+      queueSeconds: 0.8426
       type: QueuedWork
-    lastSeen: "2027-01-03T03:48:39Z"
+    lastSeen: "2027-01-03T17:27:17Z"
     limitCores: 0.15
     observations:
     - evidence:
@@ -1533,45 +1662,43 @@ items:
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.0917
+        cpuUsageCores: 0.0871
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.5
+        neededCPULimitCores: 0.9
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        queueSeconds: 0.332
-        readyCPUs: 0.7499
-        recommendedIsStep: true
-        replicaSeverity: info
+        periodSeconds: 288
+        queueSeconds: 0.8426
+        readyCPUs: 0.8403
+        replicaSeverity: warning
         replicas: 1
-        throttlePercentage: 36.34
+        throttlePercentage: 57.83
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 36.34
+        worstThrottlePercentage: 57.83
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:39Z"
+      observedAt: "2027-01-03T17:27:17Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.1018
-        neededCPULimitCores: 0.5
+        cpuUsageCores: 0.0882
+        neededCPULimitCores: 0.95
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.08
-        queueSeconds: 0.2703
-        readyCPUs: 1.01
-        recommendedIsStep: true
-        replicaSeverity: info
-        throttlePercentage: 44.71
+        periodSeconds: 60.179
+        queueSeconds: 0.8426
+        readyCPUs: 1.18
+        replicaSeverity: warning
+        throttlePercentage: 60.37
         worstPod: sidekiq-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:49:50Z"
-      since: "2027-01-03T03:44:45Z"
+      observedAt: "2027-01-03T17:27:17Z"
+      since: "2027-01-03T17:22:19Z"
       source: Pods
     observedGeneration: 3
     patch: |
@@ -1587,21 +1714,7 @@ items:
             - name: sidekiq
               resources:
                 limits:
-                  cpu: 500m
-    peaks:
-    - affectedReplicas: 1
-      cpuUsageCores: 0.0946
-      impact:
-        lastSeen: "2027-01-03T03:48:39Z"
-        queueSeconds: 0.3774
-        type: QueuedWork
-      limitCores: 0.15
-      neededCPULimitCores: 0.5
-      pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.3774
-      recommendedIsStep: true
-      replicas: 1
-      throttlePercentage: 40.1
+                  cpu: 900m
     phase: Active
     quotaUse:
       groups:
@@ -1609,34 +1722,36 @@ items:
         name: processor
         percent: 100
         threads: 5
-      samples: 888
+      samples: 1201
     recommendations:
-    - action: raise_and_remeasure
-      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=500m
+    - action: increase_cpu_limits
+      command: kubectl set resources deployment/sidekiq -n default -c sidekiq --limits=cpu=900m
       confidence: medium
-      effect: Only the CPU limit changes, to 500m. A rolling update replaces the pods,
+      effect: Only the CPU limit changes, to 900m. A rolling update replaces the pods,
         up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 500m
+      limitKind: Enough
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 0.5783
+      reason: This limit is expected to be enough for the load so far. The request
+        stays, so no more CPU is reserved.
+      suggestedValue: 900m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0917
+      cpuUsageCores: 0.0871
       impact:
-        queueSeconds: 0.332
+        queueSeconds: 0.8426
         type: QueuedWork
       limitCores: 0.15
-      neededCPULimitCores: 0.5
-      periodSeconds: 229
+      neededCPULimitCores: 0.95
+      periodSeconds: 288
       pod: sidekiq-5d8f7c9b6d-x7k2p
-      queueSeconds: 0.332
-      recommendedIsStep: true
+      queueSeconds: 0.8426
       replicas: 1
-      throttlePercentage: 36.34
+      throttlePercentage: 57.83
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: WorkloadWhisper
   metadata:
@@ -1647,116 +1762,125 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2027-01-03T03:45:40Z"
+    detectedAt: "2027-01-03T17:22:59Z"
     evidence:
       affectedReplicas: 1
       alertImpact:
-        delaySeconds: 0.07
+        delaySeconds: 0.5189
         type: DelayedRequests
       budgetPercentage: 1
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
-      cpuUsageCores: 0.0653
+      cpuUsageCores: 0.0786
       measuredReplicas: 1
       memoryLimitHits: 0
-      neededCPULimitCores: 0.4
+      neededCPULimitCores: 1.8
       neededCPULimitSource: replicas
       nodeCPUs: 2
-      periodSeconds: 229
-      readyCPUs: 0.5969
+      periodSeconds: 288
+      queueSeconds: 1.5355
+      readyCPUs: 1.1718
+      recommendedIsStep: true
       replicaSeverity: warning
       replicas: 1
       requests:
-        perSecond: 33.2602
-        slowestSeconds: 0.0847
-        slowestThrottledSeconds: 0.0632
-      throttleDelayLowerBoundSeconds: 0.0313
-      throttlePercentage: 8.3719
+        perSecond: 14.8737
+        slowestSeconds: 0.6204
+        slowestThrottledSeconds: 0.5071
+      throttleDelayLowerBoundSeconds: 0.0723
+      throttlePercentage: 28.9273
       worstPod: tomcat-5d8f7c9b6d-x7k2p
-      worstThrottlePercentage: 8.3719
+      worstThrottlePercentage: 28.9273
     finding: LimitTooLow
     insights:
-    - Throttled in 8.4% of periods in the last 4 minutes at a CPU limit of 150m
-    - The CPU limit delays the slowest 1% of requests by 70 ms
+    - Throttled in 28.9% of periods in the last 5 minutes at a CPU limit of 150m
+    - The CPU limit delays the slowest 1% of requests by 519 ms in the server. That
+      excludes any wait in a client's connection pool. Work queued behind the CPU
+      limit for about 2 s, including any background work
     severity: warning
     workloadKind: Deployment
     workloadName: tomcat
   status:
     columns:
-      impact: latency +70ms
+      impact: latency +519ms, queued ~2s
       limit: 150m
-      setTo: 400m
-      throttled: 8%
-      usage: 65m
+      setTo: 1800m
+      throttled: 29%
+      usage: 79m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:40Z"
+    - lastTransitionTime: "2027-01-03T17:23:19Z"
       message: the metrics in Prometheus show the problem
-      observedGeneration: 4
+      observedGeneration: 5
       reason: Measured
       status: "True"
       type: Active
-    firstSeen: "2027-01-03T03:45:40Z"
+    firstSeen: "2027-01-03T17:23:19Z"
     impact:
-      delaySeconds: 0.07
+      delaySeconds: 0.5189
+      queueSeconds: 1.5355
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:39Z"
+    lastSeen: "2027-01-03T17:27:17Z"
     limitCores: 0.15
     observations:
     - evidence:
         affectedReplicas: 1
         alertImpact:
-          delaySeconds: 0.07
+          delaySeconds: 0.5189
           type: DelayedRequests
         budgetPercentage: 1
         cpuLimitCores: 0.15
         cpuRequestCores: 0.075
-        cpuUsageCores: 0.0653
+        cpuUsageCores: 0.0786
         measuredReplicas: 1
         memoryLimitHits: 0
-        neededCPULimitCores: 0.4
+        neededCPULimitCores: 1.8
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 229
-        readyCPUs: 0.5969
+        periodSeconds: 288
+        queueSeconds: 1.5355
+        readyCPUs: 1.1718
+        recommendedIsStep: true
         replicaSeverity: warning
         replicas: 1
         requests:
-          perSecond: 33.2602
-          slowestSeconds: 0.0847
-          slowestThrottledSeconds: 0.0632
-        throttleDelayLowerBoundSeconds: 0.0313
-        throttlePercentage: 8.3719
+          perSecond: 14.8737
+          slowestSeconds: 0.6204
+          slowestThrottledSeconds: 0.5071
+        throttleDelayLowerBoundSeconds: 0.0723
+        throttlePercentage: 28.9273
         worstPod: tomcat-5d8f7c9b6d-x7k2p
-        worstThrottlePercentage: 8.3719
+        worstThrottlePercentage: 28.9273
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:48:39Z"
+      observedAt: "2027-01-03T17:27:17Z"
       reporter: kernel-gossip-operator
-      since: "2027-01-03T03:48:38Z"
+      since: "2027-01-03T17:27:16Z"
       source: Prometheus
     - confidence: medium
       evidence:
         affectedReplicas: 1
         budgetPercentage: 1
         cpuLimitCores: 0.15
-        cpuUsageCores: 0.0618
-        neededCPULimitCores: 0.4
+        cpuUsageCores: 0.0769
+        neededCPULimitCores: 1.8
         neededCPULimitSource: replicas
         nodeCPUs: 2
-        periodSeconds: 60.074
-        readyCPUs: 1.63
+        periodSeconds: 60.085
+        queueSeconds: 1.5355
+        readyCPUs: 2
+        recommendedIsStep: true
         replicaSeverity: warning
         requests:
-          perSecond: 34.29
-          slowestSeconds: 0.0938
-          slowestThrottledSeconds: 0.0694
-        throttleDelayLowerBoundSeconds: 0.0302
-        throttlePercentage: 6.82
+          perSecond: 14.86
+          slowestSeconds: 0.5875
+          slowestThrottledSeconds: 0.5018
+        throttleDelayLowerBoundSeconds: 0.072
+        throttlePercentage: 26.33
         worstPod: tomcat-5d8f7c9b6d-x7k2p
       finding: LimitTooLow
-      observedAt: "2027-01-03T03:47:42Z"
-      since: "2027-01-03T03:45:40Z"
+      observedAt: "2027-01-03T17:25:31Z"
+      since: "2027-01-03T17:22:59Z"
       source: Pods
-    observedGeneration: 4
+    observedGeneration: 5
     patch: |
       apiVersion: apps/v1
       kind: Deployment
@@ -1770,68 +1894,210 @@ items:
             - name: tomcat
               resources:
                 limits:
-                  cpu: 400m
+                  cpu: 1800m
     peaks:
     - affectedReplicas: 1
-      cpuUsageCores: 0.0739
-      delaySeconds: 0.0752
+      cpuUsageCores: 0.0756
+      delaySeconds: 0.5393
       impact:
-        delaySeconds: 0.0752
-        lastSeen: "2027-01-03T03:47:42Z"
+        delaySeconds: 0.5393
+        lastSeen: "2027-01-03T17:25:31Z"
         type: DelayedRequests
       limitCores: 0.15
-      neededCPULimitCores: 0.35
+      neededCPULimitCores: 1.8
       pod: tomcat-5d8f7c9b6d-x7k2p
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 33.91
-      slowestRequestsSeconds: 0.1056
-      throttlePercentage: 11.81
+      requestsPerSecond: 14.85
+      slowestRequestsSeconds: 0.6284
+      throttlePercentage: 25.52
     phase: Active
     quotaUse:
-      gcPercent: 2
+      gcPercent: 1
       groups:
       - kind: threads
         name: http-nio-*.*.
-        percent: 91
-        threads: 12
+        percent: 69
+        threads: 13
       - kind: jvm_compiler
-        percent: 4
+        percent: 29
         threads: 2
       - kind: jvm_gc
-        percent: 3
+        percent: 1
         threads: 1
-      samples: 137
+      samples: 3098
     recommendations:
-    - action: increase_cpu_limits
-      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=400m
+    - action: raise_and_remeasure
+      command: kubectl set resources deployment/tomcat -n default -c tomcat --limits=cpu=1800m
       confidence: medium
-      effect: Only the CPU limit changes, to 400m. A rolling update replaces the pods,
-        up to 1 at a time, and terminates each pod after its replacement is ready.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.01
-        beforeRatio: 0.083719
-      reason: This limit is expected to be enough for the load so far. The request
-        stays, so no more CPU is reserved.
-      suggestedValue: 400m
+      effect: Only the CPU limit changes, to 1800m. A rolling update replaces the
+        pods, up to 1 at a time, and terminates each pod after its replacement is
+        ready.
+      limitKind: Step
+      reason: This limit is a step that may be far higher than needed, because long
+        runs of throttled periods hide the demand. The request stays, so no more CPU
+        is reserved.
+      suggestedValue: 1800m
     reporter: kernel-gossip-operator
     requestWithoutLimitCores: 0.075
     templateLimitCores: 0.15
     worstReplica:
       affectedReplicas: 1
-      cpuUsageCores: 0.0653
-      delaySeconds: 0.0632
+      cpuUsageCores: 0.0786
+      delaySeconds: 0.5071
       impact:
-        delaySeconds: 0.07
+        delaySeconds: 0.5189
+        queueSeconds: 1.5355
         type: DelayedRequests
       limitCores: 0.15
-      neededCPULimitCores: 0.4
-      periodSeconds: 229
+      neededCPULimitCores: 1.8
+      periodSeconds: 288
       pod: tomcat-5d8f7c9b6d-x7k2p
+      queueSeconds: 1.5355
+      recommendedIsStep: true
       replicas: 1
-      requestsPerSecond: 33.2602
-      slowestRequestsSeconds: 0.0847
-      throttlePercentage: 8.3719
+      requestsPerSecond: 14.8737
+      slowestRequestsSeconds: 0.6204
+      throttlePercentage: 28.9273
+- apiVersion: kernel-gossip.dev/v1alpha1
+  kind: WorkloadWhisper
+  metadata:
+    labels:
+      app.kubernetes.io/managed-by: kernel-gossip
+      kernel-gossip.dev/workload-hash: 8ec5e9e6f7
+    name: job.xz.xz
+    namespace: default
+  spec:
+    containerName: xz
+    detectedAt: "2027-01-03T17:22:18Z"
+    evidence:
+      affectedReplicas: 1
+      budgetPercentage: 1
+      cpuLimitCores: 0.02
+      cpuRequestCores: 0.01
+      curve:
+      - limitCores: 1.1
+        throttlePercentage: 1
+      measuredReplicas: 1
+      neededCPULimitSource: replicas
+      nextCPULimitCores: 1.1
+      nodeCPUs: 2
+      periodSeconds: 288
+      readyCPUs: 0.9665
+      replicaSeverity: info
+      replicas: 1
+      throttlePercentage: 100
+      worstPod: xz-x7k2p
+      worstThrottlePercentage: 100
+    finding: LimitUntold
+    insights:
+    - Throttled in 100.0% of periods in the last 5 minutes at a CPU limit of 20m
+    - The container often has more work than its limit allows, so its CPU demand is
+      not known yet
+    severity: info
+    workloadKind: Job
+    workloadName: xz
+  status:
+    columns:
+      impact: runs longer
+      limit: 20m
+      setTo: 1100m
+      throttled: 100%
+      usage: 20m
+    conditions:
+    - lastTransitionTime: "2027-01-03T17:27:19Z"
+      message: the metrics in Prometheus show the problem
+      observedGeneration: 1
+      reason: Measured
+      status: "True"
+      type: Active
+    firstSeen: "2027-01-03T17:27:19Z"
+    impact:
+      type: SlowerBatch
+    lastSeen: "2027-01-03T17:27:19Z"
+    limitCores: 0.02
+    observations:
+    - evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.02
+        cpuRequestCores: 0.01
+        curve:
+        - limitCores: 1.1
+          throttlePercentage: 1
+        measuredReplicas: 1
+        neededCPULimitSource: replicas
+        nextCPULimitCores: 1.1
+        nodeCPUs: 2
+        periodSeconds: 288
+        readyCPUs: 0.9665
+        replicaSeverity: info
+        replicas: 1
+        throttlePercentage: 100
+        worstPod: xz-x7k2p
+        worstThrottlePercentage: 100
+      finding: LimitUntold
+      observedAt: "2027-01-03T17:27:19Z"
+      reporter: kernel-gossip-operator
+      since: "2027-01-03T17:27:16Z"
+      source: Prometheus
+    - confidence: medium
+      evidence:
+        affectedReplicas: 1
+        budgetPercentage: 1
+        cpuLimitCores: 0.02
+        cpuUsageCores: 0.02
+        neededCPULimitSource: replicas
+        nextCPULimitCores: 1.1
+        nodeCPUs: 2
+        periodSeconds: 60.084
+        readyCPUs: 2
+        replicaSeverity: info
+        throttlePercentage: 100
+        worstPod: xz-x7k2p
+      finding: LimitUntold
+      observedAt: "2027-01-03T17:27:19Z"
+      since: "2027-01-03T17:22:18Z"
+      source: Pods
+    observedGeneration: 1
+    phase: Active
+    quotaUse:
+      groups:
+      - kind: threads
+        name: xz
+        percent: 100
+        threads: 1
+      samples: 2776
+    recommendations:
+    - action: raise_and_remeasure
+      confidence: medium
+      explanation: This limit is a step that may be higher than needed, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      limitKind: Backlog
+      predicted:
+        afterRatio: 0.01
+        beforeRatio: 1
+      reason: This limit is a step that may be higher than needed, because throttling
+        hides the demand. The request stays, so no more CPU is reserved. The template
+        of Job xz is immutable. Make the change where the Job is created.
+      suggestedValue: 1100m
+      warnings: The template of Job xz is immutable. Make the change where the Job
+        is created.
+    reporter: kernel-gossip-operator
+    requestWithoutLimitCores: 0.01
+    templateLimitCores: 0.02
+    worstReplica:
+      affectedReplicas: 1
+      cpuUsageCores: 0.02
+      impact:
+        type: SlowerBatch
+      limitCores: 0.02
+      neededCPULimitCores: 1.1
+      periodSeconds: 288
+      pod: xz-x7k2p
+      recommendedIsStep: true
+      replicas: 1
+      throttlePercentage: 100
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1843,21 +2109,21 @@ items:
     namespace: default
   spec:
     containerName: django
-    detectedAt: "2027-01-03T03:49:40Z"
+    detectedAt: "2027-01-03T17:27:39Z"
     evidence:
-      actualCPUCores: 0.1083
+      actualCPUCores: 0.0981
       cpuLimitCores: 0.25
       cpuRequestCores: 0.125
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.074
+      periodSeconds: 60.099
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.8703
-        periods: 1068
-        readyCPUs: 1.94
-        throttleRatio: 0.1695
+        peakCores: 1.2072
+        periods: 898
+        readyCPUs: 2
+        throttleRatio: 0.4688
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
@@ -1866,111 +2132,92 @@ items:
           name: python3
           percent: 100
           threads: 4
-        samples: 1821
-      recommendedCPULimitCores: 0.85
-      reportedCPUCores: 0.118
-      reportedPercent: 47.2
-      reportedPercentOfLimit: 47.2
+        samples: 3713
+      recommendedCPULimitCores: 2.1
+      recommendedIsStep: true
+      reportedCPUCores: 0.1051
+      reportedPercent: 42.04
+      reportedPercentOfLimit: 42.04
       requests:
-        perSecond: 8.61
-        slowestSeconds: 0.3764
-        slowestThrottledSeconds: 0.2635
-      throttleDelayLowerBoundSeconds: 0.0533
-      throttlePercentage: 21.39
-      throttledIdlePercent: 50.81
-      throttledRequestSeconds: 0.087
-      throttledRequestsPercent: 24.08
-      throttledSeconds: 7.261459
+        perSecond: 3.78
+        slowestSeconds: 1.0999
+        slowestThrottledSeconds: 0.6813
+      throttleDelayLowerBoundSeconds: 0.0639
+      throttlePercentage: 42.71
+      throttledIdlePercent: 53.69
+      throttledRequestSeconds: 0.1584
+      throttledRequestsPercent: 56.42
+      throttledSeconds: 15.205706
       whatIf:
-      - high: 0.139
-        limitCores: 0.375
+      - high: 0.033
+        limitCores: 2.1
         low: 0
-        throttleRatio: 0.0504
-      - high: 0.082
-        limitCores: 0.5
-        low: 0
-        throttleRatio: 0.0189
-      - high: 0.0381
-        limitCores: 0.85
-        low: 0
-        throttleRatio: 0.0017
+        throttleRatio: 0
     insights:
-    - The CPU limit delayed 24.1% of requests, by 87 ms on average
-    - 'CPU throttling detected: 21.4% throttled'
-    - Metrics show 47% usage, kernel shows 21% throttled
-    - Threads were throttled for 7.3 s in 60 s, summed over CPUs
-    - The CPU was idle for 51% of the throttled time
+    - The CPU limit delayed 56.4% of requests, by 158 ms on average
+    - 'CPU throttling detected: 42.7% throttled'
+    - Metrics show 42% usage, kernel shows 43% throttled
+    - Threads were throttled for 15.2 s in 60 s, summed over CPUs
+    - The CPU was idle for 54% of the throttled time
     nodeName: node
     podName: django-5d8f7c9b6d-x7k2p
-    podUID: 474fc7c4-7ac3-4e5e-9cf5-f7d211cb8488
+    podUID: ca03c92e-b8c7-4e2b-839b-53657177052c
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/django
   status:
     columns:
-      impact: latency +264ms
+      impact: latency +681ms
       limit: 250m
-      setTo: 850m
-      throttled: 21%
-      usage: 108m
+      setTo: 2100m
+      throttled: 43%
+      usage: 98m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:19Z"
+    - lastTransitionTime: "2027-01-03T17:22:19Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 6
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:19Z"
+    - lastTransitionTime: "2027-01-03T17:22:19Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 6
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:19Z"
+    firstSeen: "2027-01-03T17:22:19Z"
     impact:
-      delaySeconds: 0.2635
+      delaySeconds: 0.6813
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:49:40Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-03T17:27:39Z"
+    observedGeneration: 6
+    occurrences: 6
     phase: Active
     recommendations:
-    - action: increase_cpu_limits
+    - action: raise_and_remeasure
       command: kubectl patch pod django-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"django","resources":{"limits":{"cpu":"850m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"django","resources":{"limits":{"cpu":"2100m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 850m. The container is resized without
+      effect: Only the CPU limit changes, to 2100m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0.0017
-        beforeRatio: 0.1695
-        high: 0.0381
-        low: 0
-      reason: The container is throttled in 17.0% of 1068 periods at 250m. At 850m,
-        the prediction is 0.2% (likely 0.0% to 3.8%). The request stays, so no more
-        CPU is reserved.
-      suggestedValue: 850m
+      limitKind: Step
+      reason: This limit is a step that may be too low or too high, because throttling
+        hides the demand. The request stays, so no more CPU is reserved.
+      suggestedValue: 2100m
     - action: remove_cpu_limit
       confidence: low
       reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
         sets the container's share, but a small request can still mean long waits.
-        The container may then use about 870m instead of 250m in its busiest period,
+        The container may then use about 1207m instead of 250m in its busiest period,
         which can delay neighbors on a full node. A LimitRange or a ResourceQuota
         may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
         removed in place, so change the pod template. kernel-gossip gives no CPU limit
         advice for a container without a limit.
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 150m, because the container uses
-        108m while it is throttled.
-      suggestedValue: 150m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:49:40.146383Z"
+      observedAt: "2027-01-03T17:27:39.370500Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -1982,113 +2229,104 @@ items:
     namespace: default
   spec:
     containerName: etcd
-    detectedAt: "2027-01-03T03:46:20Z"
+    detectedAt: "2027-01-03T17:25:16Z"
     evidence:
-      actualCPUCores: 0.0491
+      actualCPUCores: 0.0458
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.077
+      periodSeconds: 60.094
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.2167
-        periods: 600
-        readyCPUs: 1.89
-        throttleRatio: 0.1136
-        windowSeconds: 60
+        peakCores: 0.3834
+        periods: 1200
+        readyCPUs: 1.98
+        throttleRatio: 0.1692
+        windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 0.0967
+      queueSeconds: 0.2094
       quotaUse:
         groups:
         - kind: threads
           name: etcd
           percent: 100
           threads: 5
-        samples: 444
-      recommendedCPULimitCores: 0.3
+        samples: 1056
+      recommendedCPULimitCores: 0.45
       recommendedIsStep: true
-      reportedCPUCores: 0.0552
-      reportedPercent: 55.2
-      reportedPercentOfLimit: 55.2
+      reportedCPUCores: 0.0447
+      reportedPercent: 44.7
+      reportedPercentOfLimit: 44.7
       requests:
-        perSecond: 66.16
+        perSecond: 38.19
       requestsWithheld: multiplexed
-      throttleDelayLowerBoundSeconds: 0.0513
-      throttlePercentage: 13.48
-      throttledIdlePercent: 42.54
-      throttledSeconds: 6.294997
-      whatIf:
-      - high: 0.4138
-        limitCores: 0.075
-        low: 0.0483
-        throttleRatio: 0.1882
-      - high: 0.1076
-        limitCores: 0.15
-        low: 0
-        throttleRatio: 0.021
+      throttleDelayLowerBoundSeconds: 0.0789
+      throttlePercentage: 16.97
+      throttledIdlePercent: 40.87
+      throttledSeconds: 8.596945
     insights:
-    - 'CPU throttling detected: 13.5% throttled'
-    - Metrics show 55% usage, kernel shows 13% throttled
-    - Threads were throttled for 6.3 s in 60 s, summed over CPUs
-    - The CPU limit delays the slowest 1% of incoming work by at least 51 ms
+    - 'CPU throttling detected: 17.0% throttled'
+    - Metrics show 45% usage, kernel shows 17% throttled
+    - Threads were throttled for 8.6 s in 60 s, summed over CPUs
+    - The CPU limit delays the slowest 1% of incoming work by at least 78 ms
     - Request latency is not measured because more than 10% of requests use UDP, overlap
       on their connection (HTTP/2, gRPC) or arrive slowly
-    - Other workloads used the CPU for 57% of the throttled time
+    - Other workloads used the CPU for 59% of the throttled time
     nodeName: node
     podName: etcd-5d8f7c9b6d-x7k2p
-    podUID: d79b18da-14ba-47df-8842-81419bd8bb27
+    podUID: fd350556-ed45-4b90-a57d-305c5a508940
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/etcd
   status:
     columns:
-      impact: latency >51ms, queued ~100ms
+      impact: latency >79ms, queued ~200ms
       limit: 100m
-      setTo: 300m
-      throttled: 13%
-      usage: 49m
+      setTo: 450m
+      throttled: 17%
+      usage: 46m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:20Z"
+    - lastTransitionTime: "2027-01-03T17:22:58Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 3
+      observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:20Z"
+    - lastTransitionTime: "2027-01-03T17:22:59Z"
       message: the recommendations match the current spec
-      observedGeneration: 3
+      observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:20Z"
+    firstSeen: "2027-01-03T17:22:58Z"
     impact:
-      delaySeconds: 0.0513
+      delaySeconds: 0.0789
       lowerBound: true
-      queueSeconds: 0.0967
+      queueSeconds: 0.2094
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:46:20Z"
-    observedGeneration: 3
-    occurrences: 3
+    lastSeen: "2027-01-03T17:25:16Z"
+    observedGeneration: 4
+    occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod etcd-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"300m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"etcd","resources":{"limits":{"cpu":"450m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. The container is resized without
+      effect: Only the CPU limit changes, to 450m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
+      suggestedValue: 450m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 50m, because the container uses
-        43m while it is throttled.
+        46m while it is throttled.
       suggestedValue: 50m
     - action: spread_load
       confidence: medium
@@ -2097,7 +2335,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:46:20.889931Z"
+      observedAt: "2027-01-03T17:25:16.103536Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2109,21 +2347,21 @@ items:
     namespace: default
   spec:
     containerName: haproxy
-    detectedAt: "2027-01-03T03:48:10Z"
+    detectedAt: "2027-01-03T17:26:28Z"
     evidence:
-      actualCPUCores: 0.0626
+      actualCPUCores: 0.0774
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.082
+      periodSeconds: 60.132
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.4165
-        periods: 1200
-        readyCPUs: 1.95
-        throttleRatio: 0.2517
+        peakCores: 1.2865
+        periods: 1170
+        readyCPUs: 1.96
+        throttleRatio: 0.4286
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
@@ -2132,97 +2370,101 @@ items:
           name: haproxy
           percent: 100
           threads: 2
-        samples: 1373
-      recommendedCPULimitCores: 0.3
+        samples: 3780
+      recommendedCPULimitCores: 0.35
       recommendedIsStep: true
-      reportedCPUCores: 0.0633
-      reportedPercent: 63.3
-      reportedPercentOfLimit: 63.3
+      reportedCPUCores: 0.0757
+      reportedPercent: 75.7
+      reportedPercentOfLimit: 75.7
       requests:
-        perSecond: 49.43
-        slowestSeconds: 0.1916
-        slowestThrottledSeconds: 0.1827
-      throttleDelayLowerBoundSeconds: 0.0367
-      throttlePercentage: 8.32
-      throttledIdlePercent: 54.01
-      throttledRequestSeconds: 0.0189
-      throttledRequestsPercent: 3.4
-      throttledSeconds: 1.474081
+        perSecond: 16.66
+        slowestSeconds: 0.4246
+        slowestThrottledSeconds: 0.4021
+      throttleDelayLowerBoundSeconds: 0.0751
+      throttlePercentage: 54.53
+      throttledIdlePercent: 37.21
+      throttledRequestSeconds: 0.0994
+      throttledRequestsPercent: 58.18
+      throttledSeconds: 27.647349
       whatIf:
       - high: 1
         limitCores: 0.05
-        low: 0.9678
+        low: 0.9677
         throttleRatio: 1
-      - high: 0.1341
+      - high: 0.2136
         limitCores: 0.15
         low: 0
-        throttleRatio: 0.036
-      - high: 0.0641
+        throttleRatio: 0.0773
+      - high: 0.1046
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0114
+        throttleRatio: 0.0177
     insights:
-    - The CPU limit delayed 3.4% of requests, by 19 ms on average
-    - 'CPU throttling detected: 8.3% throttled'
-    - Metrics show 63% usage, kernel shows 8% throttled
-    - Threads were throttled for 1.5 s in 60 s, summed over CPUs
-    - The CPU was idle for 54% of the throttled time
+    - The CPU limit delayed 58.2% of requests, by 99 ms on average
+    - 'CPU throttling detected: 54.5% throttled'
+    - Metrics show 76% usage, kernel shows 55% throttled
+    - Threads were throttled for 27.6 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 63% of the throttled time
     nodeName: node
     podName: haproxy-5d8f7c9b6d-x7k2p
-    podUID: 36f40138-652a-40c8-b90f-7d22ce0da1f1
+    podUID: 5c831d1d-5281-419a-9334-aa54a4e29772
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/haproxy
   status:
     columns:
-      impact: latency +183ms
+      impact: latency +402ms
       limit: 100m
-      setTo: 300m
-      throttled: 8%
-      usage: 63m
+      setTo: 350m
+      throttled: 55%
+      usage: 77m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:19Z"
+    - lastTransitionTime: "2027-01-03T17:22:57Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 5
+      observedGeneration: 6
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:19Z"
+    - lastTransitionTime: "2027-01-03T17:22:57Z"
       message: the recommendations match the current spec
-      observedGeneration: 5
+      observedGeneration: 6
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:19Z"
+    firstSeen: "2027-01-03T17:22:57Z"
     impact:
-      delaySeconds: 0.1827
+      delaySeconds: 0.4021
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:48:10Z"
-    observedGeneration: 5
-    occurrences: 5
+    lastSeen: "2027-01-03T17:26:28Z"
+    observedGeneration: 6
+    occurrences: 6
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod haproxy-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"300m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"haproxy","resources":{"limits":{"cpu":"350m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 300m. The container is resized without
+      effect: Only the CPU limit changes, to 350m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 300m
+      suggestedValue: 350m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 70m, because the container uses
-        63m while it is throttled.
-      suggestedValue: 70m
+        CPU it gets on a busy node. Request at least 80m, because the container uses
+        77m while it is throttled.
+      suggestedValue: 80m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:48:10.030847Z"
+      observedAt: "2027-01-03T17:26:28.251865Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2234,104 +2476,99 @@ items:
     namespace: default
   spec:
     containerName: knot
-    detectedAt: "2027-01-03T03:46:19Z"
+    detectedAt: "2027-01-03T17:25:08Z"
     evidence:
-      actualCPUCores: 0.0312
+      actualCPUCores: 0.0257
       cpuLimitCores: 0.05
       cpuRequestCores: 0.025
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.077
+      periodSeconds: 60.096
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.1054
-        periods: 580
-        readyCPUs: 1.74
-        throttleRatio: 0.2862
-        windowSeconds: 60
+        peakCores: 0.2421
+        periods: 478
+        readyCPUs: 1.97
+        throttleRatio: 0.4184
+        windowSeconds: 59.5
       qosClass: Burstable
-      queueSeconds: 0.1839
+      queueSeconds: 0.5352
       quotaUse:
         groups:
         - kind: threads
           name: knotd
           percent: 100
-          threads: 3
-        samples: 846
-      recommendedCPULimitCores: 0.15
+          threads: 6
+        samples: 1594
+      recommendedCPULimitCores: 0.3
       recommendedIsStep: true
-      reportedCPUCores: 0.0362
-      reportedPercent: 72.4
-      reportedPercentOfLimit: 72.4
+      reportedCPUCores: 0.0277
+      reportedPercent: 55.4
+      reportedPercentOfLimit: 55.4
       requests:
-        perSecond: 214.62
+        perSecond: 56.62
       requestsWithheld: multiplexed
-      throttleDelayLowerBoundSeconds: 0.0822
-      throttlePercentage: 39.35
-      throttledIdlePercent: 38.04
-      throttledSeconds: 15.387792
-      whatIf:
-      - high: 0.1365
-        limitCores: 0.075
-        low: 0
-        throttleRatio: 0.0364
+      throttleDelayLowerBoundSeconds: 0.0971
+      throttlePercentage: 56.38
+      throttledIdlePercent: 43.96
+      throttledSeconds: 26.40543
     insights:
-    - 'CPU throttling detected: 39.4% throttled'
-    - Metrics show 72% usage, kernel shows 39% throttled
-    - Threads were throttled for 15.4 s in 60 s, summed over CPUs
-    - The CPU limit delays the slowest 1% of incoming work by at least 82 ms
+    - 'CPU throttling detected: 56.4% throttled'
+    - Metrics show 55% usage, kernel shows 56% throttled
+    - Threads were throttled for 26.4 s in 60 s, summed over CPUs
+    - The CPU limit delays the slowest 1% of incoming work by at least 97 ms
     - Request latency is not measured because more than 10% of requests use UDP, overlap
       on their connection (HTTP/2, gRPC) or arrive slowly
-    - Other workloads used the CPU for 62% of the throttled time
+    - Other workloads used the CPU for 56% of the throttled time
     nodeName: node
     podName: knot-5d8f7c9b6d-x7k2p
-    podUID: b9678d55-5d3d-4b28-9038-bb30eec14eaa
+    podUID: 4416d349-45d6-4d49-b2f0-3b213da1d72b
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/knot
   status:
     columns:
-      impact: latency >82ms, queued ~200ms
+      impact: latency >97ms, queued ~500ms
       limit: 50m
-      setTo: 150m
-      throttled: 39%
-      usage: 31m
+      setTo: 300m
+      throttled: 56%
+      usage: 26m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:19Z"
+    - lastTransitionTime: "2027-01-03T17:22:33Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 3
+      observedGeneration: 5
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:19Z"
+    - lastTransitionTime: "2027-01-03T17:22:33Z"
       message: the recommendations match the current spec
-      observedGeneration: 3
+      observedGeneration: 5
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:19Z"
+    firstSeen: "2027-01-03T17:22:33Z"
     impact:
-      delaySeconds: 0.0822
+      delaySeconds: 0.0971
       lowerBound: true
-      queueSeconds: 0.1839
+      queueSeconds: 0.5352
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:46:19Z"
-    observedGeneration: 3
-    occurrences: 3
+    lastSeen: "2027-01-03T17:25:08Z"
+    observedGeneration: 5
+    occurrences: 5
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod knot-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"150m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"knot","resources":{"limits":{"cpu":"300m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 150m. The container is resized without
+      effect: Only the CPU limit changes, to 300m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 150m
+      suggestedValue: 300m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
@@ -2345,7 +2582,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:46:19.887077Z"
+      observedAt: "2027-01-03T17:25:08.092008Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2357,106 +2594,89 @@ items:
     namespace: default
   spec:
     containerName: php
-    detectedAt: "2027-01-03T03:47:42Z"
+    detectedAt: "2027-01-03T17:26:12Z"
     evidence:
-      actualCPUCores: 0.0701
+      actualCPUCores: 0.075
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.07
+      periodSeconds: 60.138
       prediction:
-        confidence: medium
-        outcome: predicted
-        peakCores: 1.9835
-        periods: 1179
+        nextCPULimitCores: 1.1
+        outcome: saturated
+        peakCores: 1
+        periods: 1098
         readyCPUs: 1.99
-        throttleRatio: 0.5465
+        throttleRatio: 0.7274
         windowSeconds: 120
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: php-fpm8.2
-          percent: 92
+          percent: 96
           threads: 6
         - kind: threads
           name: nginx
-          percent: 8
+          percent: 4
           threads: 2
-        samples: 3604
+        samples: 5489
       recommendedCPULimitCores: 1.1
       recommendedIsStep: true
-      reportedCPUCores: 0.0716
-      reportedPercent: 71.6
-      reportedPercentOfLimit: 71.6
+      reportedCPUCores: 0.0775
+      reportedPercent: 77.5
+      reportedPercentOfLimit: 77.5
       requests:
-        perSecond: 16.34
-        slowestSeconds: 2.2371
-        slowestThrottledSeconds: 1.9208
-      throttleDelayLowerBoundSeconds: 0.0886
-      throttlePercentage: 40.34
-      throttledIdlePercent: 57.53
-      throttledRequestSeconds: 0.1303
-      throttledRequestsPercent: 35.82
-      throttledSeconds: 20.86012
-      whatIf:
-      - high: 1
-        limitCores: 0.05
-        low: 0.9677
-        throttleRatio: 1
-      - high: 0.3495
-        limitCores: 0.15
-        low: 0.0575
-        throttleRatio: 0.1733
-      - high: 0.1925
-        limitCores: 0.2
-        low: 0.0198
-        throttleRatio: 0.0889
-      - high: 0.0507
-        limitCores: 1.1
-        low: 0
-        throttleRatio: 0.0101
+        perSecond: 5.2
+        slowestSeconds: 3.1814
+        slowestThrottledSeconds: 2.6011
+      throttleDelayLowerBoundSeconds: 0.0922
+      throttlePercentage: 75.52
+      throttledIdlePercent: 35.26
+      throttledRequestSeconds: 0.6598
+      throttledRequestsPercent: 80.19
+      throttledSeconds: 48.185116
     insights:
-    - The CPU limit delayed 35.8% of requests, by 130 ms on average
-    - 'CPU throttling detected: 40.3% throttled'
-    - Metrics show 72% usage, kernel shows 40% throttled
-    - Threads were throttled for 20.9 s in 60 s, summed over CPUs
-    - The CPU was idle for 58% of the throttled time
+    - The CPU limit delayed 80.2% of requests, by 660 ms on average
+    - 'CPU throttling detected: 75.5% throttled'
+    - Metrics show 78% usage, kernel shows 76% throttled
+    - Threads were throttled for 48.2 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 65% of the throttled time
     nodeName: node
     podName: php-5d8f7c9b6d-x7k2p
-    podUID: d820aede-22ab-492e-a5d7-d840bd880805
+    podUID: 02de771f-9857-4842-b1ab-eb8e4bca6985
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/php
   status:
     columns:
-      impact: latency +1.9s
+      impact: latency +2.6s
       limit: 100m
       setTo: 1100m
-      throttled: 40%
-      usage: 70m
+      throttled: 76%
+      usage: 75m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:44:42Z"
+    - lastTransitionTime: "2027-01-03T17:22:19Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 8
+      observedGeneration: 10
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:44:42Z"
+    - lastTransitionTime: "2027-01-03T17:22:19Z"
       message: the recommendations match the current spec
-      observedGeneration: 8
+      observedGeneration: 10
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:44:42Z"
+    firstSeen: "2027-01-03T17:22:19Z"
     impact:
-      delaySeconds: 1.9208
+      delaySeconds: 2.6011
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:47:43Z"
-    observedGeneration: 8
-    occurrences: 8
+    lastSeen: "2027-01-03T17:26:12Z"
+    observedGeneration: 10
+    occurrences: 10
     phase: Active
     recommendations:
     - action: raise_and_remeasure
@@ -2472,13 +2692,17 @@ items:
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 80m, because the container uses
-        70m while it is throttled.
-      suggestedValue: 80m
+        CPU it gets on a busy node. Request at least 70m, because the container uses
+        69m while it is throttled.
+      suggestedValue: 70m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:47:42.995154Z"
+      observedAt: "2027-01-03T17:26:12.232566Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2490,22 +2714,22 @@ items:
     namespace: default
   spec:
     containerName: prometheus
-    detectedAt: "2027-01-03T03:46:20Z"
+    detectedAt: "2027-01-03T17:23:58Z"
     evidence:
-      actualCPUCores: 0.092
+      actualCPUCores: 0.0833
       cpuLimitCores: 0.2
       cpuRequestCores: 0.1
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.077
+      periodSeconds: 60.075
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.6809
-        periods: 584
-        readyCPUs: 1.95
-        throttleRatio: 0.1492
-        windowSeconds: 59.7
+        peakCores: 0.9017
+        periods: 479
+        readyCPUs: 1.99
+        throttleRatio: 0.3466
+        windowSeconds: 59.6
       qosClass: Burstable
       quotaUse:
         groups:
@@ -2513,97 +2737,105 @@ items:
           name: prometheus
           percent: 100
           threads: 5
-        samples: 620
-      recommendedCPULimitCores: 0.75
-      recommendedIsStep: true
-      reportedCPUCores: 0.1058
-      reportedPercent: 52.9
-      reportedPercentOfLimit: 52.9
+        samples: 1060
+      recommendedCPULimitCores: 1.3
+      reportedCPUCores: 0.0825
+      reportedPercent: 41.25
+      reportedPercentOfLimit: 41.25
       requests:
-        perSecond: 17.04
-        slowestSeconds: 0.3426
-        slowestThrottledSeconds: 0.2495
-      throttleDelayLowerBoundSeconds: 0.0533
-      throttlePercentage: 19.29
-      throttledIdlePercent: 42.93
-      throttledRequestSeconds: 0.0691
-      throttledRequestsPercent: 16.11
-      throttledSeconds: 9.310273
+        perSecond: 6.99
+        slowestSeconds: 1.2464
+        slowestThrottledSeconds: 1.0129
+      throttleDelayLowerBoundSeconds: 0.0721
+      throttlePercentage: 36.38
+      throttledIdlePercent: 52.45
+      throttledRequestSeconds: 0.1578
+      throttledRequestsPercent: 36.32
+      throttledSeconds: 17.477493
       whatIf:
-      - high: 0.1267
+      - high: 0.2625
         limitCores: 0.3
-        low: 0
-        throttleRatio: 0.0455
-      - high: 0.086
+        low: 0.0381
+        throttleRatio: 0.1238
+      - high: 0.1671
         limitCores: 0.4
         low: 0
-        throttleRatio: 0.0301
+        throttleRatio: 0.0775
+      - high: 0.0356
+        limitCores: 1.3
+        low: 0
+        throttleRatio: 0
     insights:
-    - The CPU limit delayed 16.1% of requests, by 69 ms on average
-    - 'CPU throttling detected: 19.3% throttled'
-    - Metrics show 53% usage, kernel shows 19% throttled
-    - Threads were throttled for 9.3 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 57% of the throttled time
+    - The CPU limit delayed 36.3% of requests, by 158 ms on average
+    - 'CPU throttling detected: 36.4% throttled'
+    - Metrics show 41% usage, kernel shows 36% throttled
+    - Threads were throttled for 17.5 s in 60 s, summed over CPUs
+    - The CPU was idle for 52% of the throttled time
     nodeName: node
     podName: prometheus-5d8f7c9b6d-x7k2p
-    podUID: 35d13b8a-7be6-450f-a9c0-7397d145a0ef
+    podUID: e065afe2-98c6-4cb6-9622-3040588082f3
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/prometheus
   status:
     columns:
-      impact: latency +250ms
+      impact: latency +1.0s
       limit: 200m
-      setTo: 750m
-      throttled: 19%
-      usage: 92m
+      setTo: 1300m
+      throttled: 36%
+      usage: 83m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:20Z"
+    - lastTransitionTime: "2027-01-03T17:22:58Z"
       message: reported by at least one source and not resolved
       observedGeneration: 3
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:20Z"
+    - lastTransitionTime: "2027-01-03T17:22:59Z"
       message: the recommendations match the current spec
       observedGeneration: 3
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:20Z"
+    firstSeen: "2027-01-03T17:22:58Z"
     impact:
-      delaySeconds: 0.2495
+      delaySeconds: 1.0129
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:46:20Z"
+    lastSeen: "2027-01-03T17:23:59Z"
     observedGeneration: 3
     occurrences: 3
     phase: Active
     recommendations:
-    - action: raise_and_remeasure
+    - action: increase_cpu_limits
       command: kubectl patch pod prometheus-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"750m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"prometheus","resources":{"limits":{"cpu":"1300m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 750m. The container is resized without
+      effect: Only the CPU limit changes, to 1300m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 750m
-    - action: review_resource_requests
-      confidence: medium
-      reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 100m, because the container uses
-        92m while it is throttled.
-      suggestedValue: 100m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+      limitKind: Enough
+      predicted:
+        afterRatio: 0
+        beforeRatio: 0.3466
+        high: 0.0356
+        low: 0
+      reason: The container is throttled in 34.7% of 479 periods at 200m. At 1300m,
+        the prediction is 0.0% (likely 0.0% to 3.6%). The request stays, so no more
+        CPU is reserved.
+      suggestedValue: 1300m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 902m instead of 200m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:46:20.889931Z"
+      observedAt: "2027-01-03T17:23:58.983666Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2615,129 +2847,124 @@ items:
     namespace: default
   spec:
     containerName: puma
-    detectedAt: "2027-01-03T03:47:41Z"
+    detectedAt: "2027-01-03T17:23:58Z"
     evidence:
-      actualCPUCores: 0.0408
+      actualCPUCores: 0.0417
       cpuLimitCores: 0.1
       cpuRequestCores: 0.05
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.074
+      periodSeconds: 60.075
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.3799
-        periods: 1198
+        peakCores: 0.4195
+        periods: 513
         readyCPUs: 1
-        throttleRatio: 0.1369
-        windowSeconds: 120
+        throttleRatio: 0.2692
+        windowSeconds: 60
       qosClass: Burstable
       quotaUse:
         groups:
         - kind: threads
           name: puma srv tp *
-          percent: 99
+          percent: 98
           threads: 5
         - kind: threads
           name: puma reactor
           percent: 1
           threads: 1
-        samples: 849
-      recommendedCPULimitCores: 0.35
+        samples: 927
+      recommendedCPULimitCores: 0.5
       recommendedIsStep: true
-      reportedCPUCores: 0.0397
-      reportedPercent: 39.7
-      reportedPercentOfLimit: 39.7
+      reportedCPUCores: 0.0404
+      reportedPercent: 40.4
+      reportedPercentOfLimit: 40.4
       requests:
-        perSecond: 17.38
-        slowestSeconds: 0.2595
-        slowestThrottledSeconds: 0.1977
-      throttleDelayLowerBoundSeconds: 0.06
-      throttlePercentage: 9.9
-      throttledIdlePercent: 54.12
-      throttledRequestSeconds: 0.044
-      throttledRequestsPercent: 9.89
-      throttledSeconds: 2.577105
+        perSecond: 5.52
+        slowestSeconds: 1.5348
+        slowestThrottledSeconds: 1.2991
+      throttleDelayLowerBoundSeconds: 0.0758
+      throttlePercentage: 30.95
+      throttledIdlePercent: 49.35
+      throttledRequestSeconds: 0.214
+      throttledRequestsPercent: 36.9
+      throttledSeconds: 10.28626
       whatIf:
-      - high: 0.1215
+      - high: 0.2339
         limitCores: 0.15
-        low: 0
-        throttleRatio: 0.0404
-      - high: 0.0752
+        low: 0.0232
+        throttleRatio: 0.1112
+      - high: 0.1502
         limitCores: 0.2
         low: 0
-        throttleRatio: 0.0204
+        throttleRatio: 0.0611
     insights:
-    - The CPU limit delayed 9.9% of requests, by 44 ms on average
-    - 'CPU throttling detected: 9.9% throttled'
-    - Metrics show 40% usage, kernel shows 10% throttled
-    - Threads were throttled for 2.6 s in 60 s, summed over CPUs
-    - The CPU was idle for 54% of the throttled time
+    - The CPU limit delayed 36.9% of requests, by 214 ms on average
+    - 'CPU throttling detected: 30.9% throttled'
+    - Metrics show 40% usage, kernel shows 31% throttled
+    - Threads were throttled for 10.3 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 51% of the throttled time
     nodeName: node
     podName: puma-5d8f7c9b6d-x7k2p
-    podUID: 760524a0-5e78-468e-8b27-d84e2fca4733
+    podUID: 55ee23d5-89b9-43cf-b7ec-74b026ffe000
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/puma
   status:
     columns:
-      impact: latency +198ms
+      impact: latency +1.3s
       limit: 100m
-      setTo: 350m
-      throttled: 10%
-      usage: 41m
+      setTo: 500m
+      throttled: 31%
+      usage: 42m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:21Z"
+    - lastTransitionTime: "2027-01-03T17:22:58Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:21Z"
+    - lastTransitionTime: "2027-01-03T17:22:59Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:21Z"
+    firstSeen: "2027-01-03T17:22:58Z"
     impact:
-      delaySeconds: 0.1977
+      delaySeconds: 1.2991
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:47:42Z"
+    lastSeen: "2027-01-03T17:23:59Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
     recommendations:
     - action: raise_and_remeasure
       command: kubectl patch pod puma-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"350m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"puma","resources":{"limits":{"cpu":"500m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 350m. The container is resized without
+      effect: Only the CPU limit changes, to 500m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
       limitKind: Step
       reason: This limit is a step that may be too low or too high, because throttling
         hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 350m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 380m instead of 100m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+      suggestedValue: 500m
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
         CPU it gets on a busy node. Request at least 50m, because the container uses
-        41m while it is throttled.
+        42m while it is throttled.
       suggestedValue: 50m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:47:41.993715Z"
+      observedAt: "2027-01-03T17:23:58.983666Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2749,112 +2976,113 @@ items:
     namespace: default
   spec:
     containerName: sidekiq
-    detectedAt: "2027-01-03T03:49:49Z"
+    detectedAt: "2027-01-03T17:27:16Z"
     evidence:
-      actualCPUCores: 0.1018
+      actualCPUCores: 0.0882
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.08
+      periodSeconds: 60.179
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.3932
-        periods: 1169
-        readyCPUs: 1.01
-        throttleRatio: 0.3636
+        peakCores: 0.7794
+        periods: 975
+        readyCPUs: 1.18
+        throttleRatio: 0.615
         windowSeconds: 120
       qosClass: Burstable
-      queueSeconds: 0.2703
+      queueSeconds: 0.8426
       quotaUse:
         groups:
         - kind: threads
           name: processor
           percent: 100
           threads: 5
-        samples: 4254
-      recommendedCPULimitCores: 0.5
-      recommendedIsStep: true
-      reportedCPUCores: 0.1271
-      reportedPercent: 84.73
-      reportedPercentOfLimit: 84.73
-      throttlePercentage: 44.71
-      throttledIdlePercent: 49.74
-      throttledSeconds: 15.953598
+        samples: 5317
+      recommendedCPULimitCores: 0.95
+      reportedCPUCores: 0.1001
+      reportedPercent: 66.73
+      reportedPercentOfLimit: 66.73
+      throttlePercentage: 60.37
+      throttledIdlePercent: 52.92
+      throttledSeconds: 20.994981
       whatIf:
-      - high: 0.2046
-        limitCores: 0.225
+      - high: 0.0492
+        limitCores: 0.95
         low: 0
-        throttleRatio: 0.0785
-      - high: 0.1071
-        limitCores: 0.3
-        low: 0
-        throttleRatio: 0.0225
+        throttleRatio: 0
     insights:
-    - 'CPU throttling detected: 44.7% throttled'
-    - Threads were throttled for 16.0 s in 60 s, summed over CPUs
-    - Other workloads used the CPU for 50% of the throttled time
+    - 'CPU throttling detected: 60.4% throttled'
+    - Metrics show 67% usage, kernel shows 60% throttled
+    - Threads were throttled for 21.0 s in 60 s, summed over CPUs
+    - The CPU was idle for 53% of the throttled time
     nodeName: node
     podName: sidekiq-5d8f7c9b6d-x7k2p
-    podUID: 5030c26a-5658-4899-80e6-6d2f5349f280
-    severity: info
+    podUID: 157e04e5-478d-47e3-9be7-b724b5aedab2
+    severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/sidekiq
   status:
     columns:
-      impact: queued ~300ms
+      impact: queued ~800ms
       limit: 150m
-      setTo: 500m
-      throttled: 45%
-      usage: 102m
+      setTo: 900m
+      throttled: 60%
+      usage: 88m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:44:45Z"
+    - lastTransitionTime: "2027-01-03T17:22:19Z"
       message: reported by at least one source and not resolved
       observedGeneration: 6
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:44:45Z"
+    - lastTransitionTime: "2027-01-03T17:22:19Z"
       message: the recommendations match the current spec
       observedGeneration: 6
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:44:45Z"
+    firstSeen: "2027-01-03T17:22:19Z"
     impact:
-      queueSeconds: 0.2703
+      queueSeconds: 0.8426
       type: QueuedWork
-    lastSeen: "2027-01-03T03:49:49Z"
+    lastSeen: "2027-01-03T17:27:16Z"
     observedGeneration: 6
     occurrences: 6
     phase: Active
     recommendations:
-    - action: raise_and_remeasure
+    - action: increase_cpu_limits
       command: kubectl patch pod sidekiq-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"500m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"sidekiq","resources":{"limits":{"cpu":"900m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 500m. The container is resized without
+      effect: Only the CPU limit changes, to 900m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Step
-      reason: This limit is a step that may be too low or too high, because throttling
-        hides the demand. The request stays, so no more CPU is reserved.
-      suggestedValue: 500m
+      limitKind: Enough
+      reason: This limit applies to all replicas of deployment/sidekiq. It is based
+        on the replica that needs the most. The request stays, so no more CPU is reserved.
+      suggestedValue: 900m
+    - action: remove_cpu_limit
+      confidence: low
+      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
+        sets the container's share, but a small request can still mean long waits.
+        The container may then use about 779m instead of 150m in its busiest period,
+        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
+        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
+        removed in place, so change the pod template. kernel-gossip gives no CPU limit
+        advice for a container without a limit.
     - action: review_resource_requests
       confidence: medium
       reason: The CPU request determines where the pod is scheduled, and how much
-        CPU it gets on a busy node. Request at least 150m, because the container uses
-        102m while it is throttled.
-      suggestedValue: 150m
-    - action: spread_load
-      confidence: medium
-      reason: Other workloads on the node use the CPU. Spread the load with topology
-        spread constraints, pod anti-affinity, more replicas or more nodes.
+        CPU it gets on a busy node. Request at least 90m, because the container uses
+        88m while it is throttled.
+      suggestedValue: 90m
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:49:49.157929Z"
+      observedAt: "2027-01-03T17:27:16.331487Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -2866,135 +3094,126 @@ items:
     namespace: default
   spec:
     containerName: tomcat
-    detectedAt: "2027-01-03T03:47:40Z"
+    detectedAt: "2027-01-03T17:25:30Z"
     evidence:
-      actualCPUCores: 0.0618
+      actualCPUCores: 0.0769
       cpuLimitCores: 0.15
       cpuRequestCores: 0.075
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.074
+      periodSeconds: 60.085
       prediction:
         confidence: medium
         outcome: predicted
-        peakCores: 0.3787
+        peakCores: 1.5118
         periods: 1200
-        readyCPUs: 1.63
-        throttleRatio: 0.115
+        readyCPUs: 2
+        throttleRatio: 0.2433
         windowSeconds: 120
       qosClass: Burstable
+      queueSeconds: 1.5355
       quotaUse:
         gcPercent: 1
         groups:
         - kind: threads
           name: http-nio-*.*.
-          percent: 93
+          percent: 74
           threads: 12
         - kind: jvm_compiler
-          percent: 5
+          percent: 24
           threads: 2
         - kind: jvm_gc
-          percent: 1
+          percent: 2
           threads: 1
-        samples: 547
-      recommendedCPULimitCores: 0.4
-      reportedCPUCores: 0.0638
-      reportedPercent: 42.53
-      reportedPercentOfLimit: 42.53
+        samples: 1698
+      recommendedCPULimitCores: 1.8
+      recommendedIsStep: true
+      reportedCPUCores: 0.0654
+      reportedPercent: 43.6
+      reportedPercentOfLimit: 43.6
       requests:
-        perSecond: 34.29
-        slowestSeconds: 0.0938
-        slowestThrottledSeconds: 0.0694
-      throttleDelayLowerBoundSeconds: 0.0302
-      throttlePercentage: 6.82
-      throttledIdlePercent: 53.27
-      throttledRequestSeconds: 0.0256
-      throttledRequestsPercent: 3.4
-      throttledSeconds: 1.743689
+        perSecond: 14.86
+        slowestSeconds: 0.5875
+        slowestThrottledSeconds: 0.5018
+      throttleDelayLowerBoundSeconds: 0.072
+      throttlePercentage: 26.33
+      throttledIdlePercent: 42.75
+      throttledRequestSeconds: 0.1169
+      throttledRequestsPercent: 25.54
+      throttledSeconds: 15.19136
       whatIf:
-      - high: 0.0873
-        limitCores: 0.225
-        low: 0
-        throttleRatio: 0.025
-      - high: 0.0571
-        limitCores: 0.3
-        low: 0
-        throttleRatio: 0.008
-      - high: 0.0403
-        limitCores: 0.4
+      - high: 0.0356
+        limitCores: 1.8
         low: 0
         throttleRatio: 0
     insights:
-    - The CPU limit delayed 3.4% of requests, by 26 ms on average
-    - 'CPU throttling detected: 6.8% throttled'
-    - Metrics show 43% usage, kernel shows 7% throttled
-    - Threads were throttled for 1.7 s in 60 s, summed over CPUs
-    - The CPU was idle for 53% of the throttled time
+    - The CPU limit delayed 25.5% of requests, by 117 ms on average
+    - 'CPU throttling detected: 26.3% throttled'
+    - Metrics show 44% usage, kernel shows 26% throttled
+    - Threads were throttled for 15.2 s in 60 s, summed over CPUs
+    - Other workloads used the CPU for 57% of the throttled time
     nodeName: node
     podName: tomcat-5d8f7c9b6d-x7k2p
-    podUID: a2c62655-4875-4e11-ac58-19c0ec0fa17b
+    podUID: 0fb38b1c-1c7a-426b-a7d2-c9f9490eb482
     severity: warning
     signalType: cpu_throttle
     source: ebpf
     workload: deployment/tomcat
   status:
     columns:
-      impact: latency +69ms
+      impact: latency +502ms, queued ~2s
       limit: 150m
-      setTo: 400m
-      throttled: 7%
-      usage: 62m
+      setTo: 1800m
+      throttled: 26%
+      usage: 77m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:45:40Z"
+    - lastTransitionTime: "2027-01-03T17:22:59Z"
       message: reported by at least one source and not resolved
-      observedGeneration: 4
+      observedGeneration: 6
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:45:40Z"
+    - lastTransitionTime: "2027-01-03T17:22:59Z"
       message: the recommendations match the current spec
-      observedGeneration: 4
+      observedGeneration: 6
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:45:40Z"
+    firstSeen: "2027-01-03T17:22:59Z"
     impact:
-      delaySeconds: 0.0694
+      delaySeconds: 0.5018
+      queueSeconds: 1.5355
       type: DelayedRequests
-    lastSeen: "2027-01-03T03:47:41Z"
-    observedGeneration: 4
-    occurrences: 4
+    lastSeen: "2027-01-03T17:25:30Z"
+    observedGeneration: 6
+    occurrences: 6
     phase: Active
     recommendations:
-    - action: increase_cpu_limits
+    - action: raise_and_remeasure
       command: kubectl patch pod tomcat-5d8f7c9b6d-x7k2p --namespace default --subresource
-        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"400m"}}}]}}'
+        resize --patch '{"spec":{"containers":[{"name":"tomcat","resources":{"limits":{"cpu":"1800m"}}}]}}'
       confidence: medium
-      effect: Only the CPU limit changes, to 400m. The container is resized without
+      effect: Only the CPU limit changes, to 1800m. The container is resized without
         a restart. Other pods and the pod template stay unchanged.
-      limitKind: Enough
-      predicted:
-        afterRatio: 0
-        beforeRatio: 0.115
-        high: 0.0403
-        low: 0
-      reason: The container is throttled in 11.5% of 1200 periods at 150m. At 400m,
-        the prediction is 0.0% (likely 0.0% to 4.0%). The request stays, so no more
-        CPU is reserved.
-      suggestedValue: 400m
-    - action: remove_cpu_limit
-      confidence: low
-      reason: Without a limit, bursts can use idle CPU. On a busy node, the CPU request
-        sets the container's share, but a small request can still mean long waits.
-        The container may then use about 379m instead of 150m in its busiest period,
-        which can delay neighbors on a full node. A LimitRange or a ResourceQuota
-        may require a limit. A Guaranteed pod becomes Burstable. A limit can't be
-        removed in place, so change the pod template. kernel-gossip gives no CPU limit
-        advice for a container without a limit.
+      limitKind: Step
+      reason: This limit is a step that may be far higher than needed, because long
+        runs of throttled periods hide the demand. The request stays, so no more CPU
+        is reserved.
+      suggestedValue: 1800m
+    - action: review_resource_requests
+      confidence: medium
+      reason: The CPU request determines where the pod is scheduled, and how much
+        CPU it gets on a busy node. Request at least 80m, because the container uses
+        77m while it is throttled.
+      suggestedValue: 80m
+    - action: spread_load
+      confidence: medium
+      reason: Other workloads on the node use the CPU. Spread the load with topology
+        spread constraints, pod anti-affinity, more replicas or more nodes.
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:47:40.993016Z"
+      observedAt: "2027-01-03T17:25:30.122726Z"
 - apiVersion: kernel-gossip.dev/v1alpha1
   kind: KernelWhisper
   metadata:
@@ -3006,14 +3225,14 @@ items:
     namespace: default
   spec:
     containerName: xz
-    detectedAt: "2027-01-03T03:45:39Z"
+    detectedAt: "2027-01-03T17:23:18Z"
     evidence:
       actualCPUCores: 0.02
       cpuLimitCores: 0.02
       cpuRequestCores: 0.01
       kernelInstrumented: true
       nodeCPUs: 2
-      periodSeconds: 60.087
+      periodSeconds: 60.084
       prediction:
         nextCPULimitCores: 1.1
         outcome: saturated
@@ -3029,14 +3248,14 @@ items:
           name: xz
           percent: 100
           threads: 1
-        samples: 571
+        samples: 586
       recommendedCPULimitCores: 1.1
-      reportedCPUCores: 0.0199
-      reportedPercent: 99.5
-      reportedPercentOfLimit: 99.5
+      reportedCPUCores: 0.0201
+      reportedPercent: 100.5
+      reportedPercentOfLimit: 100.5
       throttlePercentage: 100
-      throttledIdlePercent: 51.76
-      throttledSeconds: 58.344479
+      throttledIdlePercent: 51.24
+      throttledSeconds: 58.372573
       whatIf:
       - high: 0.0345
         limitCores: 1.1
@@ -3044,13 +3263,12 @@ items:
         throttleRatio: 0
     insights:
     - 'CPU throttling detected: 100.0% throttled'
-    - Application experiencing severe resource starvation
-    - Threads were throttled for 58.3 s in 60 s, summed over CPUs
-    - The CPU was idle for 52% of the throttled time
+    - Threads were throttled for 58.4 s in 60 s, summed over CPUs
+    - The CPU was idle for 51% of the throttled time
     nodeName: node
     podName: xz-x7k2p
-    podUID: 7ddda51a-83d5-45b4-bd6a-50c1f89133aa
-    severity: critical
+    podUID: 544e93c7-309c-4dda-9ffd-24f550b27cff
+    severity: info
     signalType: cpu_throttle
     source: ebpf
     workload: job/xz
@@ -3062,22 +3280,22 @@ items:
       throttled: 100%
       usage: 20m
     conditions:
-    - lastTransitionTime: "2027-01-03T03:44:39Z"
+    - lastTransitionTime: "2027-01-03T17:22:18Z"
       message: reported by at least one source and not resolved
       observedGeneration: 4
       reason: Signalled
       status: "True"
       type: Active
-    - lastTransitionTime: "2027-01-03T03:44:39Z"
+    - lastTransitionTime: "2027-01-03T17:22:18Z"
       message: the recommendations match the current spec
       observedGeneration: 4
       reason: AdviceGiven
       status: "True"
       type: Analysed
-    firstSeen: "2027-01-03T03:44:39Z"
+    firstSeen: "2027-01-03T17:22:18Z"
     impact:
       type: SlowerBatch
-    lastSeen: "2027-01-03T03:45:39Z"
+    lastSeen: "2027-01-03T17:23:19Z"
     observedGeneration: 4
     occurrences: 4
     phase: Active
@@ -3101,7 +3319,7 @@ items:
     sources:
     - active: true
       name: ebpf
-      observedAt: "2027-01-03T03:45:39.834933Z"
+      observedAt: "2027-01-03T17:23:18.924630Z"
 kind: List
 metadata:
   resourceVersion: ""
