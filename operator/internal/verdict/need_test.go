@@ -127,6 +127,38 @@ func TestAPeakOutlastsALowerNeedFromPrometheus(t *testing.T) {
 	}
 }
 
+func TestACrashLoopKeepsItsStep(t *testing.T) {
+	crashing := withEvidence(asStep(delayedReplica("web", 0.1, 1)), func(o *v1alpha1.Observation) {
+		o.Evidence = v1alpha1.WorkloadEvidence{WorstPod: "web", CPULimitCores: new(0.1), NeededCPULimitCores: new(1.1), RecommendedIsStep: true, Restarts: new(int64(64))}
+	})
+	delayed := asStep(needing(1.1, delayedReplica("web", 0.1, 1)))
+
+	for name, c := range map[string]struct {
+		replica verdict.Replica
+		finding v1alpha1.Finding
+		polled  v1alpha1.WorkloadEvidence
+		want    string
+	}{
+		"a lower step":     {crashing, v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{NextCPULimitCores: new(0.2)}, "1100m"},
+		"a lower estimate": {crashing, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{NeededCPULimitCores: new(0.2), RecommendedIsStep: true}, "1100m"},
+		"a higher step":    {crashing, v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{NextCPULimitCores: new(2.2)}, "2200m"},
+		"a measured need":  {crashing, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{NeededCPULimitCores: new(0.5)}, "500m"},
+		"no restart":       {delayed, v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{NextCPULimitCores: new(0.2)}, "200m"},
+	} {
+		replicas := []verdict.Replica{c.replica}
+		w := decideInTurn(nil, noon, [][]verdict.Replica{replicas})
+
+		polled := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true, Measured: true, Finding: c.finding}
+		polled.Evidence = c.polled
+		polled.Evidence.CPULimitCores = new(0.1)
+		in := verdict.Input{Config: verdict.Config{Polled: true}, Previous: w, Replicas: replicas, PodFindingsRead: true, Now: noon.Add(time.Minute)}
+		w, _ = workload.Next(in, workload.Template{}, polled)
+
+		assert.Equal(t, c.want, w.Status.Columns.SetTo, name)
+		assert.Equal(t, c.want, summarize(w).Columns().SetTo, name)
+	}
+}
+
 func TestCurrentValuesAreNotThoseOfThePeak(t *testing.T) {
 	throttledIn := func(percent float64, r verdict.Replica) []verdict.Replica {
 		return []verdict.Replica{withEvidence(r, func(o *v1alpha1.Observation) { o.Evidence.ThrottlePercentage = &percent })}
