@@ -434,6 +434,17 @@ func TestRecommendationsOfEndedBatchRunsStay(t *testing.T) {
 	assert.NotContains(t, families, prefix+"cpu_throttle_ratio")
 }
 
+func TestARestartedContainerHasTheInheritedRecommendation(t *testing.T) {
+	snap := node(1)
+	c := &snap.Containers[0]
+	c.Needed.Recommended = 0
+	c.InheritedNeed = &sampler.LimitNeeded{Recommended: 1.1, Step: true}
+
+	text := scrape(t, set(snap, everything))
+	assert.Regexp(t, `(?m)^kernel_gossip_cpu_recommended_limit_cores\{.*\} 1.1$`, text)
+	assert.Contains(t, text, "kernel_gossip_cpu_recommended_limit_is_step{")
+}
+
 func TestPhasesHaveSeriesOnlyIfTheyDiffer(t *testing.T) {
 	for phases, want := range map[whatif.Phases]int{{Running: 1.4}: 0, {Startup: 1.4}: 1, {Running: 0.3}: 1, {Startup: 1.4, Running: 0.3}: 2} {
 		snap := node(1)

@@ -161,7 +161,7 @@ func (p podGroups) chooseShown(groups []*Container) []*Container {
 
 // keepNewestPerName sorts the containers by name and keeps one container for each name. For a restarted
 // container, it keeps the new cgroup and drops the removed cgroup. The new container inherits the signal
-// that killed its predecessor.
+// that killed its predecessor, and the limit that its predecessor needed.
 func keepNewestPerName(containers []*Container) []*Container {
 	removed := func(c *Container) int {
 		if c.Group.Gone.IsZero() {
@@ -179,6 +179,7 @@ func keepNewestPerName(containers []*Container) []*Container {
 		return cmp.Or(liveFirst, newestFirst)
 	})
 
+	inheritNeeds(containers)
 	inheritSignals(containers)
 	return slices.CompactFunc(containers, func(a, b *Container) bool { return compareNames(a, b) == 0 })
 }
