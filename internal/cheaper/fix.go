@@ -1,5 +1,5 @@
 // Package cheaper decides which fixes for throttling may cost less than a higher CPU limit. None of
-// them is certain to help, so they appear beside the recommended limit and never replace it.
+// them is certain to help, so they never replace the recommended limit.
 package cheaper
 
 import (
@@ -21,6 +21,13 @@ const (
 
 // Kinds returns all kinds. A kind with more specific evidence comes first.
 func Kinds() []Kind { return []Kind{Probe, Heap, Profile, Threads, RemoveLimit} }
+
+// FirstLabel introduces a fix that comes before the recommended limit.
+const FirstLabel = "Try first"
+
+// ComesFirst reports whether the fix comes before the recommended limit. These fixes remove work that was
+// measured to use most of the CPU time. A higher limit would only pay for that work.
+func (k Kind) ComesFirst() bool { return k == Probe || k == Heap }
 
 // Title returns the fix as an instruction without a final period. It returns "" for an unknown kind.
 func (k Kind) Title() string {
@@ -91,6 +98,14 @@ func (l List) With(fixes ...Fix) List {
 	}
 
 	return result
+}
+
+// First returns the fix that comes before the recommended limit, or nil.
+func (l List) First() *Fix {
+	if len(l) == 0 || !l[0].Kind.ComesFirst() {
+		return nil
+	}
+	return new(l[0])
 }
 
 func (l List) without(kind Kind) List {

@@ -2,7 +2,6 @@ package summary
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -38,13 +38,14 @@ func (w window) describeEnded() string {
 }
 
 // dateInsights returns a copy of stored insights. If the window is no longer recent, the copy says when it ended.
+// The copy omits the fix to try first, which has its own place in the answer.
 func (w window) dateInsights(stored []string) []string {
-	dated := slices.Clone(stored)
+	dated := threadshare.WithoutFixInsight(stored)
 	if w.isRecent() {
 		return dated
 	}
 
-	for i, text := range stored {
+	for i, text := range dated {
 		dated[i] = strings.ReplaceAll(text, printable.LastSpan(w.seconds), w.describeEnded())
 	}
 	return dated

@@ -30,6 +30,8 @@ type Answer struct {
 	QuotaUse string
 	// Result compares the container before and after the last change of its CPU limit.
 	Result []string
+	// First is a fix to try before Action, or nil.
+	First *cheaper.Fix
 	// Action is the recommended action, or nil. The headline contains its title.
 	Action *Action
 	// Together are changes that Action makes necessary.
@@ -113,9 +115,13 @@ func (s *Summary) Answer() Answer {
 // ShortAnswer returns the parts of the answer that can change what the reader does.
 func (s *Summary) ShortAnswer() Answer {
 	a := s.Answer()
-	a.Try = a.Try.With(threadshare.Fixes(s.QuotaUse)...) // Wasted CPU time can also cause the other problems.
-	a.Try = a.Try[:min(len(a.Try), 1)]
-	if !threadshare.IsFromOutside(s.QuotaUse) { // Other notable results have a fix in Try.
+	if a.First != nil {
+		a.Try = nil
+	} else {
+		a.Try = a.Try.With(threadshare.Fixes(s.QuotaUse)...) // Wasted CPU time can also cause the other problems.
+		a.Try = a.Try[:min(len(a.Try), 1)]
+	}
+	if !threadshare.IsFromOutside(s.QuotaUse) { // Other notable results have a fix in First or Try.
 		a.QuotaUse = ""
 	}
 
@@ -198,8 +204,13 @@ func (s *Summary) AnswerAboutLimit() Answer {
 	}
 
 	a.QuotaUse = threadshare.Describe(s.QuotaUse)
+	a.First = s.FirstFix()
 	a.Try = s.CheaperFixes
+	if a.First != nil {
+		a.Try = a.Try[1:]
+	}
 	s.addLimitActions(&a)
+
 	return a
 }
 
@@ -294,6 +305,9 @@ func (s *Summary) fixesOfWorstPod() []v1alpha1.Recommendation {
 // actions returns all actions of the answer.
 func (a Answer) actions() []Action {
 	var all []Action
+	if a.First != nil {
+		all = append(all, actionOfFix(*a.First))
+	}
 	if a.Action != nil {
 		all = append(all, *a.Action)
 	}
@@ -305,9 +319,13 @@ func (a Answer) actions() []Action {
 		all = append(all, *a.Lower)
 	}
 	for _, fix := range a.Try {
-		all = append(all, Action{Title: fix.Kind.Title(), Reason: fix.String()})
+		all = append(all, actionOfFix(fix))
 	}
 	return append(all, a.Others...)
+}
+
+func actionOfFix(fix cheaper.Fix) Action {
+	return Action{Title: fix.Kind.Title(), Reason: fix.String()}
 }
 
 // Describe returns the sentences that explain the problem.

@@ -11,9 +11,22 @@ import (
 // AddCheaperFix adds something to try beside the recommended limit.
 func (s *Summary) AddCheaperFix(fixes ...cheaper.Fix) { s.CheaperFixes = s.CheaperFixes.With(fixes...) }
 
+// FirstFix returns the fix to try before the recommended limit, or nil.
+func (s *Summary) FirstFix() *cheaper.Fix {
+	if !s.isLimitTooLow() {
+		return nil
+	}
+	return s.CheaperFixes.First()
+}
+
+// isLimitTooLow reports whether a finding says that the running pods need more CPU time than their limit allows.
+func (s *Summary) isLimitTooLow() bool {
+	return s.Finding != "" && s.Finding != string(v1alpha1.LimitTooHigh) && !s.IsResizedInPlace()
+}
+
 // takeCheaperFixes collects the fixes of the finding about the limit, and of the pods that have this limit.
 func (s *Summary) takeCheaperFixes() {
-	if s.Finding == "" || s.Finding == string(v1alpha1.LimitTooHigh) || s.IsResizedInPlace() {
+	if !s.isLimitTooLow() {
 		return
 	}
 
@@ -35,10 +48,12 @@ func (s *Summary) takeCheaperFixes() {
 }
 
 // addRecommendedFixes adds the recommendations that are alternatives to a higher limit to s.CheaperFixes. It
-// skips a recommendation to remove the limit, because nothing has checked that recommendation.
+// skips a recommendation to remove the limit, because nothing has checked that recommendation. It also
+// skips a fix that comes first, because takeQuotaUse chooses one replica's measurement for that fix.
 func (s *Summary) addRecommendedFixes(all []v1alpha1.Recommendation) {
 	for _, r := range all {
-		if fix, ok := cheaper.FromRecommendation(r.Action, r.Reason); ok && fix.Kind != cheaper.RemoveLimit {
+		fix, ok := cheaper.FromRecommendation(r.Action, r.Reason)
+		if ok && fix.Kind != cheaper.RemoveLimit && !fix.Kind.ComesFirst() {
 			s.AddCheaperFix(fix)
 		}
 	}
@@ -50,5 +65,5 @@ func (s *Summary) isDecidedByCheaperFixes(r v1alpha1.Recommendation) bool {
 	kind := cheaper.Kind(r.Action)
 	workloadDecides := kind == cheaper.RemoveLimit && s.Finding != PodsThrottled
 
-	return workloadDecides || s.CheaperFixes.Has(kind)
+	return workloadDecides || kind.ComesFirst() || s.CheaperFixes.Has(kind)
 }

@@ -306,6 +306,7 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 	e := &k.Spec.Evidence
 	memory := evidence.DecodeMemory(e.Values)
 	memoryCause := memory.Shortage().Clause(k.Spec.CgroupPath == "")
+	insights := PodInsights(k)
 
 	switch kills := memory.OOMKills.Or(0); {
 	case kills == 1:
@@ -314,8 +315,8 @@ func Headline(k *v1alpha1.KernelWhisper) string {
 		return fmt.Sprintf("%.0f processes were killed because %s", kills, memoryCause)
 	case k.Spec.SignalType != event.TypeContainerRestart && e.Process != nil && e.Process.Event != "":
 		return fmt.Sprintf("Suspicious action: %s by %s", e.Process.Event, cmp.Or(e.Process.Binary, e.Process.Comm, "an unknown process"))
-	case len(k.Spec.Insights) > 0:
-		return PodInsights(k)[0]
+	case len(insights) > 0:
+		return insights[0]
 	}
 	return nameToWords(string(k.Spec.SignalType))
 }

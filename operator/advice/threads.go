@@ -4,6 +4,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // ReadyCPUs returns the number of CPUs on which the container's threads were ready to run in throttled
@@ -43,4 +45,10 @@ func recommendFewerThreads(f Finding, v cpuStats) []Recommendation {
 	}
 
 	return all
+}
+
+// addMeasuredFix adds the fix that follows from what used the CPU quota. use may be nil.
+func (a *Advice) addMeasuredFix(use *v1alpha1.QuotaUse) {
+	a.Insights = threadshare.WithFixInsight(a.Insights, use)
+	a.Recommendations = threadshare.WithFixRecommendation(a.Recommendations, use)
 }

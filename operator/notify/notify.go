@@ -17,7 +17,9 @@ import (
 	"k8s.io/utils/lru"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
+	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
@@ -98,6 +100,9 @@ func (r *Recorder) recordPodFinding(ctx context.Context, w *v1alpha1.KernelWhisp
 			limit = "pod-level CPU limit"
 		}
 		text = fmt.Sprintf("Throttled in %s of periods at a %s of %s; set it to %s", c.Throttled, limit, c.Limit, c.SetTo)
+		if i := slices.IndexFunc(w.Spec.Insights, threadshare.IsFixInsight); i >= 0 {
+			text = w.Spec.Insights[i] + ". " + text
+		}
 	}
 
 	r.createEvent(ctx, regarding, related, eventType(w.Spec.Severity), "KernelWhisper", "Observe", text)
@@ -129,8 +134,8 @@ func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.Worklo
 	}
 
 	text := strings.Join(w.Spec.Insights, "; ")
-	if len(w.Status.Recommendations) > 0 {
-		text += "; " + w.Status.Recommendations[0].Action + " to " + w.Status.Recommendations[0].SuggestedValue
+	if all := w.Status.Recommendations; len(all) > 0 && !cheaper.Kind(all[0].Action).ComesFirst() { // The insights have that fix.
+		text += "; " + all[0].Action + " to " + all[0].SuggestedValue
 	}
 
 	log.InfoContext(ctx, text, "finding", w.Spec.Finding, "severity", w.Spec.Severity)

@@ -198,3 +198,13 @@ func TestSilenceIsNoRecovery(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEventBeginsWithTheFixToTryFirst(t *testing.T) {
+	w := whisper()
+	w.Spec.Insights = append([]string{"Try first: Check the heap"}, w.Spec.Insights...)
+	w.Status.SetColumns(w.Spec.Evidence.ThrottlePercentage, w.Spec.Evidence.CPULimitCores)
+
+	_, noted, _ := recorded(t, func(a *Recorder) { a.Changed(t.Context(), w) })
+	require.Len(t, noted, 1)
+	assert.Contains(t, noted[0], "Try first: Check the heap. Throttled in 92% of periods at a CPU limit of 500m; set it to 1500m")
+}

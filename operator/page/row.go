@@ -255,12 +255,13 @@ type finding struct {
 
 // buildFinding returns the section about a KernelWhisper, with its actions and links.
 func (v *view) buildFinding(k *v1alpha1.KernelWhisper) finding {
+	insights := summary.PodInsights(k)
 	f := finding{
 		KernelWhisper: k,
 		Headline:      summary.Marked(k.Spec.Unverified, summary.Headline(k)),
 		Resolved:      k.Status.Phase == v1alpha1.Resolved,
 		Measured:      v.formatAge(lastSeen(k)),
-		Insights:      summary.PodInsights(k)[:min(len(k.Spec.Insights), maxInsights)],
+		Insights:      insights[:min(len(insights), maxInsights)],
 	}
 
 	for _, r := range k.Status.Recommendations[:min(len(k.Status.Recommendations), maxDetails)] {

@@ -67,6 +67,18 @@ func dropOutdatedQuotaUse(old, next *v1alpha1.WorkloadWhisper) {
 	}
 }
 
+// setMeasuredFix updates the fix that follows from what used the CPU quota. After a resize in place, only
+// the template remains to be changed.
+func setMeasuredFix(w *v1alpha1.WorkloadWhisper) {
+	use := w.Status.QuotaUse
+	if w.Status.Reason() == v1alpha1.ReasonResizedInPlace {
+		use = nil
+	}
+
+	w.Spec.Insights = threadshare.WithFixInsight(w.Spec.Insights, use)
+	w.Status.Recommendations = threadshare.WithFixRecommendation(w.Status.Recommendations, use)
+}
+
 // awaitsQuotaUse reports whether a new finding may soon have enough samples for advice.
 func (s *storage) awaitsQuotaUse(w *v1alpha1.WorkloadWhisper) bool {
 	isNew := w.Status.FirstSeen != nil && s.opts.Now().Sub(w.Status.FirstSeen.Time) < quotaUseWait

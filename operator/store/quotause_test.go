@@ -57,3 +57,31 @@ func TestUnreachableExportersAreQueriedLessOften(t *testing.T) {
 	}
 	assert.Equal(t, 2, queries)
 }
+
+func TestAWorkloadsFindingBeginsWithItsMeasuredFix(t *testing.T) {
+	b := inDirectory(t)
+	report := tooLow(t)
+	use := &event.QuotaUse{Samples: 200, GCPercent: 86, Groups: []event.QuotaGroup{{Kind: event.QuotaJVMGC, Percent: 90}}}
+	b.directory.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+		return []event.Record{{Containers: []event.ContainerRecord{{CPULimit: report.Evidence.CPULimitCores, QuotaUse: use}}}}, nil
+	})
+
+	unmeasured := b.sendWorkload(report)
+	for range 2 {
+		_, err := b.directory.ReconcileWorkload(t.Context(), finding.ContainerIn(unmeasured), finding.Retention{})
+		require.NoError(t, err)
+	}
+
+	w := b.sendWorkload(report)
+	assert.Contains(t, w.Spec.Insights[0], "Try first: The JVM's GC and VM threads used 86%")
+	assert.Equal(t, unmeasured.Spec.Insights, w.Spec.Insights[1:])
+
+	last := len(w.Status.Recommendations) - 1
+	assert.Equal(t, "check_heap_size", w.Status.Recommendations[last].Action)
+	assert.Equal(t, unmeasured.Status.Recommendations, w.Status.Recommendations[:last])
+
+	report.Firing = false
+	resolved := b.sendWorkload(report)
+	assert.Equal(t, unmeasured.Spec.Insights, resolved.Spec.Insights)
+	assert.Equal(t, unmeasured.Status.Recommendations, resolved.Status.Recommendations)
+}

@@ -10,7 +10,7 @@ import (
 func quotaFact(line string) fact { return fact{label: "CPU time", lines: []string{line}} }
 
 // quotaFacts says what used the quota in the time range, without repeating the workload's short answer.
-func (p Printer) quotaFacts(a Why) (usedBy, try fact) {
+func (p Printer) quotaFacts(a Why) (usedBy, first fact) {
 	line := threadshare.Describe(a.QuotaUse)
 	if threadshare.IsUniform(a.QuotaUse) && !p.isDetailed() {
 		line = ""
@@ -24,5 +24,5 @@ func (p Printer) quotaFacts(a Why) (usedBy, try fact) {
 		}
 	}
 
-	return quotaFact(line), tryFact(fixes)
+	return quotaFact(line), firstFact(fixes.First())
 }

@@ -94,6 +94,7 @@ func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 		all = append(all, fact{label: "Request", lines: []string{c.Sentences()}})
 	}
 
+	all = append(all, firstFact(a.First))
 	all = append(all, p.actionFacts(a, w.JointCommand)...)
 	if w.Survey == nil { // Otherwise, the fixes belong below the estimate; see surveyFacts.
 		all = append(all, tryFact(a.Try))
@@ -138,11 +139,16 @@ func (p Printer) actionFacts(a summary.Answer, joint *source.JointCommand) (all 
 			command = joint.Command
 		}
 
+		runLabel := "Run"
+		if a.First != nil {
+			runLabel = "Or run"
+		}
+
 		all = []fact{
 			{label: "Note", lines: []string{action.Reason}},
 			{label: "Change", lines: []string{change}},
 			{label: "Warning", lines: action.Warnings},
-			{label: "Run", lines: checkoutHint(*action), command: command},
+			{label: runLabel, lines: checkoutHint(*action), command: command},
 		}
 	}
 
@@ -221,6 +227,14 @@ func prefixUnlessEmpty(prefix, text string) string {
 		return ""
 	}
 	return prefix + text
+}
+
+// firstFact shows the fix to try before a higher limit. fix may be nil.
+func firstFact(fix *cheaper.Fix) fact {
+	if fix == nil {
+		return fact{}
+	}
+	return fact{label: cheaper.FirstLabel, lines: []string{fix.String()}}
 }
 
 // tryFact lists the fixes that may cost less than a higher limit.

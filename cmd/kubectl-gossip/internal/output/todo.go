@@ -47,12 +47,15 @@ func (p Printer) toDoFacts(a Why) (all []fact) {
 }
 
 func referToShortAnswer(a Why) fact {
-	action := a.Current.ShortAnswer().Action
-	if action == nil {
+	answer := a.Current.ShortAnswer()
+	if answer.Action == nil {
 		return fact{}
 	}
 
-	title := action.Title
+	title := answer.Action.Title
+	if answer.First != nil {
+		title = answer.First.Kind.Title()
+	}
 	if a.Current.IsOptional(a.Current.Main()) {
 		title = summary.Offer(title)
 	}

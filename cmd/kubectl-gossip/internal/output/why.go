@@ -72,7 +72,7 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 		a.QuotaUse = nil
 	}
 
-	usedBy, try := p.quotaFacts(a)
+	usedBy, first := p.quotaFacts(a)
 	all := []fact{
 		{label: "Look at", lines: p.listAlsoHarmed(a)},
 		{label: "When", lines: describeSpan(&a.Answer, a.Zone)},
@@ -87,9 +87,9 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 	}
 
 	all = append(all, fact{label: "Missing", lines: a.Missing})
-	all = append(all, p.toDoFacts(a)...)
+	all = append(all, first)
 
-	return append(all, try)
+	return append(all, p.toDoFacts(a)...)
 }
 
 // listAlsoHarmed returns the other workloads that may explain the latency.

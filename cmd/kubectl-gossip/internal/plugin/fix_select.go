@@ -354,6 +354,9 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 func (f *Fix) fixEvidence(w *source.Workload) []string {
 	answer := w.AnswerAboutLimit()
 	all := append([]string{answer.Impact}, answer.Problem...)
+	if answer.First != nil {
+		all = append(all, answer.First.String())
+	}
 
 	r := w.Advice()
 	if r.Predicted != nil && !w.DemandIsUnknown() {
