@@ -38,7 +38,11 @@ require (
 	sigs.k8s.io/controller-runtime v0.25.3
 )
 
-require github.com/pandatix/go-abnf v0.5.5 // indirect
+require (
+	github.com/fsnotify/fsnotify v1.10.1 // indirect
+	github.com/pandatix/go-abnf v0.5.5 // indirect
+	gomodules.xyz/jsonpatch/v2 v2.4.0 // indirect
+)
 
 require (
 	cloud.google.com/go/auth v0.24.1-0.20261001053825-dbc26066f70a // indirect

@@ -1,14 +1,10 @@
 package replicas_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"math/rand/v2"
-	"net/http"
-	"net/http/httptest"
 	"slices"
 	"strings"
 	"testing"
@@ -21,12 +17,10 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/intake"
-	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
-	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
 // cluster connects the model to the product.
@@ -43,9 +37,7 @@ type cluster struct {
 	monitoring *monitoring // nil without Prometheus
 
 	// A restart of the operator replaces these fields.
-	store     *store.Kubernetes
-	intake    http.Handler
-	poller    *prometheus.Poller
+	operator  *operatortest.Operator
 	nextCheck map[string]time.Time // by workload
 }
 
@@ -70,30 +62,16 @@ func newCluster(t *testing.T, random *rand.Rand, m *monitoring, replicas ...int)
 }
 
 func (c *cluster) startOperator() {
-	now := func() time.Time { return c.now }
-	logger := slog.New(slog.NewTextHandler(c.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-
-	c.store = store.NewKubernetes(c.t.Context(), c.api, store.Options{Polled: c.monitoring != nil, Now: now, Logger: logger})
-	c.store.UseCache(c.api)
-	c.store.UseRecords(c.readRecords)
-	c.intake = intake.New(c.store, intake.Options{Now: now, Logger: logger}).Handler()
+	options := operatortest.Options{Now: func() time.Time { return c.now }, Records: c.readRecords}
+	if c.monitoring != nil {
+		options.Prometheus = c.monitoring
+	}
+	c.operator = operatortest.Start(c.t, c.api, options)
 
 	c.nextCheck = map[string]time.Time{}
 	for _, s := range c.services {
 		c.nextCheck[s.name] = c.now
 	}
-
-	if c.monitoring == nil {
-		return
-	}
-	c.poller = prometheus.New(prometheus.Options{
-		Client: c.monitoring.connect(), Window: time.Hour, Store: c.store, Now: now, Logger: logger,
-		Alerts: func(context.Context, []prometheus.Alert) error { return nil },
-		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
-			found, err := c.store.Findings(ctx)
-			return found.Workloads, err
-		},
-	})
 }
 
 func (c *cluster) passMinute() {
@@ -123,8 +101,8 @@ func (c *cluster) passMinute() {
 func (c *cluster) runOperator() {
 	c.sendEvents()
 	if c.monitoring != nil {
-		c.monitoring.evaluateRules(c.now)
-		c.poller.Poll(c.t.Context())
+		c.monitoring.EvaluateRules(c.now)
+		c.operator.Poll()
 	}
 
 	for _, s := range c.services {
@@ -133,9 +111,7 @@ func (c *cluster) runOperator() {
 		}
 
 		container := finding.Container{Workload: owner.NewRef(s.name, "Deployment", s.name), Name: "app"}
-		wait, err := c.store.ReconcileWorkload(c.t.Context(), container, finding.Retention{Polled: c.monitoring != nil})
-		require.NoError(c.t, err)
-		c.nextCheck[s.name] = c.now.Add(wait)
+		c.nextCheck[s.name] = c.now.Add(c.operator.Reconcile(container))
 	}
 }
 
@@ -150,15 +126,7 @@ func (c *cluster) sendEvents() {
 	}
 
 	for _, e := range c.exporter.Observe(snapshot) {
-		body, err := json.Marshal(e)
-		require.NoError(c.t, err)
-
-		request := httptest.NewRequest(http.MethodPost, intake.PathEBPF, bytes.NewReader(body))
-		request.Header.Set("Content-Type", "application/json")
-		response := httptest.NewRecorder()
-		c.intake.ServeHTTP(response, request)
-		require.Less(c.t, response.Code, http.StatusMultipleChoices, response.Body.String())
-
+		c.operator.ReceiveEvent(e)
 		c.nextCheck[e.(event.CPUThrottle).WorkloadName] = c.now
 	}
 }

@@ -1,40 +1,25 @@
 package replicas_test
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
-	"maps"
 	"math"
-	"net/http"
-	"net/http/httptest"
-	"net/url"
-	"slices"
-	"strconv"
 	"testing"
 	"time"
 
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/model/value"
-	"github.com/prometheus/prometheus/promql"
-	"github.com/prometheus/prometheus/promql/parser"
-	"github.com/prometheus/prometheus/rules"
 	"github.com/prometheus/prometheus/storage"
-	"github.com/prometheus/prometheus/util/teststorage"
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/promtest"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
 
-// monitoring is Prometheus's storage and engine, with the rules of the set "workload".
+// monitoring writes the model's series straight into Prometheus, because the collectors are too slow for days of data.
 type monitoring struct {
-	t       *testing.T
-	storage storage.AppendableV2
-	query   rules.QueryFunc
-	groups  []*rules.Group
-	series  map[seriesKey]*series
+	*promtest.Prometheus
+	t      *testing.T
+	series map[seriesKey]*series
 }
 
 type seriesKey struct {
@@ -49,27 +34,7 @@ type series struct {
 }
 
 func newMonitoring(t *testing.T) *monitoring {
-	db := teststorage.New(t)
-	db.DisableCompactions()
-	engine := promql.NewEngine(promql.EngineOpts{MaxSamples: 50_000_000, Timeout: time.Hour, EnableAtModifier: true})
-	m := &monitoring{t: t, storage: db, query: rules.EngineQueryFunc(engine, db), series: map[seriesKey]*series{}}
-
-	manager := rules.NewManager(&rules.ManagerOptions{
-		ExternalURL: &url.URL{}, QueryFunc: m.query, AppendableV2: db, Context: t.Context(),
-		Parser: parser.NewParser(parser.Options{}), NotifyFunc: func(context.Context, string, ...*rules.Alert) {},
-	})
-	for _, file := range []string{"requests", "workload", "alerts"} {
-		groups, errs := manager.LoadGroups(time.Minute, labels.EmptyLabels(), "", nil, false, "../../../rules/by-workload/kernel-gossip-"+file+".rules.yml")
-		require.Empty(t, errs)
-		for _, key := range slices.Sorted(maps.Keys(groups)) {
-			m.groups = append(m.groups, groups[key])
-			for _, alert := range groups[key].AlertingRules() {
-				alert.SetRestored(true) // Otherwise, the rule does not write ALERTS.
-			}
-		}
-	}
-
-	return m
+	return &monitoring{Prometheus: promtest.New(t), t: t, series: map[seriesKey]*series{}}
 }
 
 func (m *monitoring) findSeries(key seriesKey) *series {
@@ -143,7 +108,7 @@ func (m *monitoring) scrape(probes map[*pod]*probe, now time.Time) {
 		m.expose(p)
 	}
 
-	appender := m.storage.AppenderV2(m.t.Context())
+	appender := m.Storage.AppenderV2(m.t.Context())
 	for key, s := range m.series {
 		if !running[key.probe] {
 			s.value = math.Float64frombits(value.StaleNaN)
@@ -159,45 +124,6 @@ func (m *monitoring) scrape(probes map[*pod]*probe, now time.Time) {
 	require.NoError(m.t, appender.Commit())
 }
 
-func (m *monitoring) evaluateRules(now time.Time) {
-	for _, group := range m.groups {
-		if now.Sub(firstMidnight)%group.Interval() != 0 {
-			continue
-		}
-		group.Eval(m.t.Context(), now)
-		for _, r := range group.Rules() {
-			require.NoError(m.t, r.LastError(), r.Name())
-		}
-	}
-}
-
 func (m *monitoring) warnsAbout(s *service, now time.Time) bool {
-	firing, err := m.query(m.t.Context(), fmt.Sprintf(`ALERTS{alertname="KernelGossipCPULimitHarmful",workload=%q}`, s.name), now)
-	require.NoError(m.t, err)
-	return len(firing) > 0
-}
-
-func (m *monitoring) connect() *prometheus.Client {
-	client, err := prometheus.NewClientWithOptions("http://prometheus.test", prometheus.ClientOptions{Transport: m, Timeout: time.Hour})
-	require.NoError(m.t, err)
-	return client
-}
-
-// RoundTrip responds to instant queries.
-func (m *monitoring) RoundTrip(r *http.Request) (*http.Response, error) {
-	w := httptest.NewRecorder()
-	if r.URL.Path != "/api/v1/query" {
-		http.NotFound(w, r)
-		return w.Result(), nil
-	}
-
-	seconds, err := strconv.ParseInt(r.FormValue("time"), 10, 64)
-	assert.NoError(m.t, err)
-	found, err := m.query(r.Context(), r.FormValue("query"), time.Unix(seconds, 0))
-	assert.NoError(m.t, err, r.FormValue("query"))
-
-	result, err := json.Marshal(append(promql.Vector{}, found...))
-	fmt.Fprintf(w, `{"status":"success","data":{"resultType":"vector","result":%s}}`, result)
-
-	return w.Result(), err
+	return len(m.Query(fmt.Sprintf(`ALERTS{alertname="KernelGossipCPULimitHarmful",workload=%q}`, s.name), now)) > 0
 }

@@ -1,17 +1,14 @@
 package routes_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
-	"net/http"
-	"net/http/httptest"
+	"strconv"
 	"testing"
 	"time"
 
-	"github.com/alecthomas/kingpin/v2"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -19,20 +16,19 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/promtest"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/exporter/collector"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/intake"
-	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
-	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
 const (
@@ -46,70 +42,56 @@ var start = time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC)
 
 // cluster has the Deployment web with one pod. The route connects its exporter with its operator.
 type cluster struct {
-	t     *testing.T
-	route route
-	now   time.Time
-	api   *memoryapi.Server
-	pod   *pod
+	t           *testing.T
+	route       route
+	isSensitive bool
+	now         time.Time
+	api         *memoryapi.Server
+	pod         *pod
 
 	snapshot   *sampler.Snapshot
 	engine     *whisper.Engine
 	recorder   *record.Recorder
-	collectors *collector.Set
-	monitoring *monitoring // nil if the route needs no Prometheus
+	collectors prometheus.Gatherer
 
-	store  *store.Kubernetes
-	intake http.Handler
-	poller *prometheus.Poller
+	prometheus *promtest.Prometheus // nil if the route needs no Prometheus
+	operator   *operatortest.Operator
 }
 
-func newCluster(t *testing.T, r route) *cluster {
-	c := &cluster{t: t, route: r, now: start, api: memoryapi.New(), engine: whisper.NewEngine(whisper.DefaultConfig()), recorder: record.New(node)}
+func newCluster(t *testing.T, r route, isSensitive bool) *cluster {
+	c := &cluster{
+		t: t, route: r, isSensitive: isSensitive, now: start, api: memoryapi.New(),
+		engine: whisper.NewEngine(whisper.DefaultConfig()), recorder: record.New(node),
+	}
 	now := func() time.Time { return c.now }
-	logger := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 
 	c.pod = &pod{name: "web-abc-1", id: 2, created: start.Add(-time.Hour), limit: lowLimit}
 	c.deploy()
 
-	c.store = store.NewKubernetes(t.Context(), c.api, store.Options{Polled: c.uses(polls), Now: now, Logger: logger})
-	c.store.UseCache(c.api)
-	c.intake = intake.New(c.store, intake.Options{Workloads: c.store, Now: now, Logger: logger}).Handler()
-
-	if c.uses(records) {
-		c.store.UseRecords(c.readRecords)
-	}
 	if c.uses(polls) || c.uses(alerts) {
-		c.startPrometheus(now, logger)
+		c.collectors = promtest.NewCollectors(t, func() *sampler.Snapshot { return c.snapshot }, now)
+		c.prometheus = promtest.New(t)
 	}
+
+	options := operatortest.Options{Now: now}
+	if c.uses(polls) {
+		options.Prometheus = c.prometheus
+	}
+	if c.uses(records) {
+		options.Records = c.readRecords
+	}
+	c.operator = operatortest.Start(t, c.api, options)
+	c.operator.ExportAnnotations()
+
 	return c
 }
 
 func (c *cluster) uses(r route) bool { return c.route == r || c.route == together }
 
-func (c *cluster) startPrometheus(now func() time.Time, logger *slog.Logger) {
-	app := kingpin.New("exporter", "")
-	selection := collector.Flags(app)
-	_, err := app.Parse([]string{"--profile=production"})
-	require.NoError(c.t, err)
-	c.collectors = collector.New(selection, func() *sampler.Snapshot { return c.snapshot }, now, logger)
-
-	c.monitoring = newMonitoring(c.t)
-	client, err := prometheus.NewClientWithOptions("http://prometheus.test", prometheus.ClientOptions{Transport: c.monitoring, Timeout: time.Hour})
-	require.NoError(c.t, err)
-
-	c.poller = prometheus.New(prometheus.Options{
-		Client: client, Window: time.Hour, Store: c.store, Now: now, Logger: logger,
-		Alerts: func(context.Context, []prometheus.Alert) error { return nil },
-		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
-			found, err := c.store.Findings(ctx)
-			return found.Workloads, err
-		},
-	})
-}
-
 // deploy stores the Deployment and its pod. Like the garbage collector, it deletes the findings of other pods.
 func (c *cluster) deploy() {
 	labels := map[string]string{"app": "web", "pod-template-hash": "abc"}
+	annotations := map[string]string{sensitive.Annotation: strconv.FormatBool(c.isSensitive)}
 	spec := corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "app", Resources: corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m")},
 		Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(fmt.Sprint(c.pod.limit))},
@@ -117,7 +99,7 @@ func (c *cluster) deploy() {
 
 	c.api.Put(&appsv1.Deployment{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "web", UID: "web"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "web", UID: "web", Annotations: annotations},
 		Spec: appsv1.DeploymentSpec{
 			Replicas: new(int32(1)),
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
@@ -168,42 +150,33 @@ func (c *cluster) run(l load, span time.Duration) {
 
 func (c *cluster) sendEvents(l load) {
 	for _, e := range c.engine.Observe(c.snapshot) {
-		post(c, intake.PathEBPF, e)
+		c.operator.ReceiveEvent(e)
 	}
 	if l.restartsEvery > 0 && c.now.Sub(start)%l.restartsEvery == 0 {
-		post(c, intake.PathEBPF, c.pod.restart(c.now))
+		c.operator.ReceiveEvent(c.pod.restart(c.now))
 	}
 }
 
 func (c *cluster) runOperator() {
-	if c.monitoring != nil {
-		families, err := c.collectors.Gather()
-		require.NoError(c.t, err)
-		c.monitoring.scrape(families, c.now)
-
-		firing := c.monitoring.evaluateRules(c.now)
-		if c.uses(polls) {
-			c.poller.Poll(c.t.Context())
-		}
-		if c.uses(alerts) && len(firing) > 0 {
-			post(c, intake.PathPrometheus, firing)
-		}
+	if c.prometheus != nil {
+		c.runPrometheus()
 	}
-
-	container := finding.Container{Workload: owner.NewRef(namespace, "Deployment", "web"), Name: "app"}
-	_, err := c.store.ReconcileWorkload(c.t.Context(), container, finding.Retention{Polled: c.uses(polls)})
-	require.NoError(c.t, err)
+	c.operator.Reconcile(finding.Container{Workload: owner.NewRef(namespace, "Deployment", "web"), Name: "app"})
 }
 
-func post[T any](c *cluster, path string, payload T) {
-	body, err := json.Marshal(payload)
-	require.NoError(c.t, err)
+func (c *cluster) runPrometheus() {
+	c.prometheus.Scrape(node, c.collectors, c.now)
+	c.prometheus.Scrape("operator", c.operator, c.now)
+	firing := c.prometheus.EvaluateRules(c.now)
 
-	request := httptest.NewRequest(http.MethodPost, path, bytes.NewReader(body))
-	request.Header.Set("Content-Type", "application/json")
-	response := httptest.NewRecorder()
-	c.intake.ServeHTTP(response, request)
-	require.Less(c.t, response.Code, http.StatusMultipleChoices, response.Body.String())
+	if c.uses(polls) {
+		c.operator.Poll()
+	}
+	if c.uses(alerts) && len(firing) > 0 {
+		body, err := json.Marshal(firing)
+		require.NoError(c.t, err)
+		c.operator.ReceiveAlerts(body)
+	}
 }
 
 // readRecords is a store.RecordReader. The record passes through JSON, as it does on the network.

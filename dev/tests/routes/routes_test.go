@@ -52,6 +52,9 @@ type load struct {
 }
 
 type harm struct {
+	// isSensitive annotates the Deployment as latency-sensitive.
+	isSensitive bool
+
 	before, after load
 	want          answer
 	gaps          map[route]gap
@@ -164,7 +167,7 @@ func TestEachHarmOnEachRoute(t *testing.T) {
 	for name, h := range kindsOfHarm() {
 		for _, r := range []route{events, polls, alerts, records, together} {
 			t.Run(name+"/"+string(r), func(t *testing.T) {
-				c := newCluster(t, r)
+				c := newCluster(t, r, h.isSensitive)
 				c.run(h.before, 25*time.Minute)
 				row := c.row()
 

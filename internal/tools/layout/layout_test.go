@@ -53,7 +53,7 @@ func layerOf(path string) int {
 		return shared
 	case isBelow("internal/summary"): // The plugin could not import this package from operator/internal.
 		return operator
-	case isBelow("internal/tools"), isBelow("dashboards/build"):
+	case isBelow("internal/tools"), isBelow("internal/testutil"), isBelow("dashboards/build"):
 		return tools
 	case isBelow("cmd"):
 		return commands

@@ -34,7 +34,7 @@ func replay(t *testing.T, tape *Tape) (answers []*answer) {
 		time.Sleep(time.Until(tape.Began))
 		log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 		e := startExporter(t, tape, log)
-		o := startOperator(t, tape.Owners, log)
+		o := startOperator(t, tape.Owners)
 
 		pods := tape.Pods
 		for _, clock := range tape.Clock {

@@ -1,0 +1,136 @@
+// Package operatortest runs the operator in memory. Its intake, sinks, poller, store and metrics are real. The API server
+// is modeled, and has no Events. The test takes the controller's place, and decides when each step runs.
+package operatortest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/controller"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/intake"
+	poll "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+	"github.com/kernel-gossip/kernel-gossip/operator/restart"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
+)
+
+// Options has the operator's clock, and its optional sources of data.
+type Options struct {
+	Now        func() time.Time
+	Prometheus http.RoundTripper
+	Records    store.RecordReader
+}
+
+// Operator is one run of the operator. To restart the operator, call Start again with the same API server.
+type Operator struct {
+	// Gatherer has the operator's metrics, from which the rules learn about restarts and annotations.
+	prometheus.Gatherer
+
+	t           *testing.T
+	api         *memoryapi.Server
+	store       *store.Kubernetes
+	metrics     *store.Metrics
+	annotations *controller.BatchFilter
+	intake      http.Handler
+	poller      *poll.Poller // nil without Prometheus
+}
+
+// Start returns an operator that runs until the test ends.
+func Start(t *testing.T, api *memoryapi.Server, options Options) *Operator {
+	now := options.Now
+	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	registry := prometheus.NewRegistry()
+	o := &Operator{Gatherer: registry, t: t, api: api, metrics: store.NewMetrics(registry)}
+
+	o.store = store.NewKubernetes(t.Context(), api, store.Options{Polled: options.Prometheus != nil, Metrics: o.metrics, Now: now, Logger: log})
+	o.store.UseCache(api)
+	if options.Records != nil {
+		o.store.UseRecords(options.Records)
+	}
+
+	o.annotations = &controller.BatchFilter{Next: o.store, API: api, Now: now, Logger: log}
+	o.store.UseBudgets(o.annotations.IsOff)
+	o.store.UseLatencySensitivity(o.annotations.IsLatencySensitive)
+
+	restarts := restart.New(o.annotations, nil, now, registry, log)
+	o.intake = intake.New(restarts, intake.Options{Workloads: o.store, Now: now, Logger: log}).Handler()
+
+	if options.Prometheus != nil {
+		o.poller = o.newPoller(options, log)
+	}
+	return o
+}
+
+// newPoller returns a poller that ignores the firing alerts, so that a test can tell both routes apart.
+func (o *Operator) newPoller(options Options, log *slog.Logger) *poll.Poller {
+	client, err := poll.NewClientWithOptions("http://prometheus.test", poll.ClientOptions{Transport: options.Prometheus, Timeout: time.Hour})
+	require.NoError(o.t, err)
+
+	return poll.New(poll.Options{
+		Client: client, Window: time.Hour, Store: o.store, Now: options.Now, Logger: log,
+		Alerts: func(context.Context, []poll.Alert) error { return nil },
+		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
+			found, err := o.store.Findings(ctx)
+			return found.Workloads, err
+		},
+	})
+}
+
+// ReceiveEvent accepts an exporter's event.
+func (o *Operator) ReceiveEvent(e event.Event) {
+	body, err := json.Marshal(e)
+	require.NoError(o.t, err)
+	o.post(intake.PathEBPF, body)
+}
+
+// ReceiveAlerts accepts the body of a request that Prometheus sends to an Alertmanager.
+func (o *Operator) ReceiveAlerts(body []byte) { o.post(intake.PathPrometheus, body) }
+
+func (o *Operator) post(path string, body []byte) {
+	request := httptest.NewRequest(http.MethodPost, path, bytes.NewReader(body))
+	request.Header.Set("Content-Type", "application/json")
+
+	response := httptest.NewRecorder()
+	o.intake.ServeHTTP(response, request)
+	require.Less(o.t, response.Code, http.StatusMultipleChoices, response.Body.String())
+}
+
+// Poll reads the workloads' metrics from Prometheus.
+func (o *Operator) Poll() { o.poller.Poll(o.t.Context()) }
+
+// Reconcile updates the finding about a workload's container, and returns the time until the next check.
+func (o *Operator) Reconcile(c finding.Container) time.Duration {
+	wait, err := o.store.ReconcileWorkload(o.t.Context(), c, finding.Retention{Polled: o.poller != nil})
+	require.NoError(o.t, err)
+	return wait
+}
+
+// ExportAnnotations adds the latency-sensitive Deployments to the metrics. The controller does that every five minutes.
+func (o *Operator) ExportAnnotations() {
+	o.metrics.SensitiveWorkloads.Reset()
+	for _, d := range memoryapi.Stored[*appsv1.Deployment](o.api, "") {
+		if o.annotations.IsLatencySensitive(o.t.Context(), d.Namespace, d.Kind, d.Name) {
+			o.metrics.SensitiveWorkloads.WithLabelValues(d.Namespace, d.Name, d.Kind).Set(1)
+		}
+	}
+}
+
+// Findings returns all stored findings.
+func (o *Operator) Findings() store.Findings {
+	found, err := o.store.Findings(o.t.Context())
+	require.NoError(o.t, err)
+	return found
+}
