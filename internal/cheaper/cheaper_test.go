@@ -15,9 +15,9 @@ func TestFixes(t *testing.T) {
 		want []Kind
 		text string
 	}{
-		"a thread for each CPU":       {Evidence{Limit: 4, ReadyCPUs: 39.6}, []Kind{Threads}, "about 40 CPUs, but the limit is 4000m. Fewer threads may help, so try 4."},
+		"a thread for each CPU":       {Evidence{Limit: 4, ReadyCPUs: 39.6}, []Kind{Threads}, "about 40 CPUs, but the limit is 4000m. Fewer threads may help, so try 4, or 1 for OpenBLAS"},
 		"two threads":                 {Evidence{Limit: 0.5, ReadyCPUs: 2.3}, nil, ""},
-		"never one thread":            {Evidence{Limit: 0.5, ReadyCPUs: 8}, []Kind{Threads}, "so try 2."},
+		"less than one core":          {Evidence{Limit: 0.5, ReadyCPUs: 8}, []Kind{Threads}, "so try 2,"},
 		"one thread and helpers":      {Evidence{Limit: 0.05, ReadyCPUs: 1.3}, nil, ""},
 		"slightly too many threads":   {Evidence{Limit: 4, ReadyCPUs: 6}, nil, ""},
 		"an unknown limit":            {Evidence{ReadyCPUs: 40}, nil, ""},

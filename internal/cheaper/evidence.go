@@ -47,7 +47,7 @@ func (e Evidence) Fixes() List {
 	}
 	if e.hasManyThreads() {
 		fixes = fixes.With(Fix{Threads, fmt.Sprintf("Threads were ready to run on about %.0f CPUs, but the limit is %s. "+
-			"Fewer threads may help, so try %.0f.", math.Round(e.ReadyCPUs), limit.Format(e.Limit), e.threadsToTry())})
+			"Fewer threads may help, so try %.0f, or 1 for OpenBLAS and OpenMP.", math.Round(e.ReadyCPUs), limit.Format(e.Limit), e.threadsToTry())})
 	}
 	if e.RequestWithoutLimit > 0 {
 		fixes = fixes.With(Fix{RemoveLimit, fmt.Sprintf("Remove the limit if your policies allow it. Keep the %s request.", limit.Format(e.RequestWithoutLimit))})
@@ -56,12 +56,13 @@ func (e Evidence) Fixes() List {
 	return fixes
 }
 
-// SuggestedValue returns the setting that a finding stores with a fix, or "".
+// SuggestedValue returns the value that a finding stores with a fix, or "". It has no variable's name,
+// because the container's runtime is unknown.
 func (e Evidence) SuggestedValue(kind Kind) string {
 	if kind != Threads {
 		return ""
 	}
-	return fmt.Sprintf("GOMAXPROCS=%.0f", e.threadsToTry())
+	return fmt.Sprintf("%.0f", e.threadsToTry())
 }
 
 func (e Evidence) threadsToTry() float64 { return max(minThreads, math.Floor(e.Limit)) }

@@ -226,7 +226,7 @@ func TestBursts(t *testing.T) {
 	assert.Nil(t, small(seconds(24)), "one thread")
 	assert.Nil(t, small(seconds(60)), "two threads")
 	require.NotNil(t, small(seconds(90)))
-	assert.Equal(t, "GOMAXPROCS=2", small(seconds(90)).SuggestedValue)
+	assert.Equal(t, "2", small(seconds(90)).SuggestedValue, "the runtime is unknown")
 	assert.Contains(t, small(seconds(90)).Reason, "about 3 CPUs, but the limit is 200m")
 	assert.Equal(t, Low, small(seconds(90)).Confidence, "one thread exhausts a fifth of a core")
 
