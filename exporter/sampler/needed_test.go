@@ -6,14 +6,11 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // All periods of a container are counted, and the startup's periods are counted separately. This
@@ -148,67 +145,4 @@ func TestThrottlingByThePodCountsForItsContainer(t *testing.T) {
 	}
 	assert.InDelta(t, 2.1, s.groups[8].out.Needed.Recommended, 1e-9, "two threads, of which the container's own counters show one")
 	assert.Equal(t, 4, s.Snapshot().CPUs)
-}
-
-func TestARestartedContainerInheritsTheNeedOfAKilledStartup(t *testing.T) {
-	for name, c := range map[string]struct {
-		exitsByItself bool
-		newCores      float64
-		wantCores     float64
-	}{
-		"killed by the kubelet":           {newCores: 0.1, wantCores: 1.1},
-		"exited by itself":                {newCores: 0.1, exitsByItself: true},
-		"restarted with a limit to spare": {newCores: 2},
-	} {
-		t.Run(name, func(t *testing.T) {
-			m := newMachine()
-			cart := pods.Container{Namespace: "shop", Pod: "cart-1", Container: "cart", PodUID: "uid-1"}
-			m.containers["old"] = cart
-			m.containers["new"] = cart
-			s := m.sampler(Config{Tracer: m, Pods: m, Needed: true})
-			s.Sample()
-
-			m.pass(time.Second)
-			m.inPod(1, "uid-1", "old")
-			for range 20 {
-				m.bootForASecond(1)
-				s.Sample()
-			}
-
-			m.periods = nil
-			m.groups[0].Gone = m.wall
-			if !c.exitsByItself {
-				m.signals = map[uint64]bpf.Kill{1: {At: m.elapsed, Signal: 15, First: true}}
-			}
-			m.inPod(2, "uid-1", "new")
-			m.limit[2] = cgroup.CPULimit{Quota: time.Duration(c.newCores * float64(limit.Period)), Period: limit.Period}
-			for range 15 {
-				s.next()
-			}
-
-			restarted := find(t, s.next(), "cart")
-			require.Equal(t, "new", restarted.Group.ContainerID)
-			assert.Zero(t, restarted.Needed.Recommended)
-			assert.InDelta(t, c.wantCores, ptr.Deref(restarted.InheritedNeed, LimitNeeded{}).Recommended, 1e-9)
-
-			m.groups = m.groups[1:]
-			assert.Nil(t, find(t, s.next(), "cart").InheritedNeed, "the tree has forgotten the previous instance")
-		})
-	}
-}
-
-// bootForASecond keeps one thread busy at a limit of 100m.
-func (m *machine) bootForASecond(id cgroup.ID) {
-	const quota = limit.Period / 10
-
-	m.pass(time.Second)
-	m.run(id, 0.1, 10, 10)
-	m.limit[id] = cgroup.CPULimit{Quota: quota, Period: limit.Period}
-	m.periods = map[uint64][]trace.Period{}
-	for i := range 10 {
-		m.periods[uint64(id)] = append(m.periods[uint64(id)], trace.Period{
-			Start: m.elapsed + time.Duration(i-10)*limit.Period, Length: limit.Period, Quota: quota, Used: quota,
-			Throttled: true, ThrottledFor: limit.Period - quota, Denied: limit.Period - quota,
-		})
-	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 )
 
@@ -127,8 +128,8 @@ func (f *probeFailure) addMeasurements(out *event.ContainerRestart) {
 	failedFromFirstRun := failingSince.Sub(f.firstRunAt) <= probeInterval(f.probe)
 	neverPassed := f.isStartupProbe || failedFromFirstRun
 	if neverPassed {
-		// If the container starts slowly, every run of the probe fails, no matter when the
-		// container was throttled. So measure from the container's start.
+		// If the container starts slowly, every run of the probe fails, even a run that was not
+		// throttled. So measure from the container's start.
 		failingSince = f.startedAt
 		f.addThrottlingSinceStart(out)
 	} else {
@@ -164,11 +165,17 @@ func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
 	minTimeToKill := timeToFail(f.probe) - probeInterval(f.probe) // from the first failed run to the last
 	for _, killAt := range []time.Time{f.earliestKill, f.latestKill} {
-		if killAt.Sub(f.startedAt) >= minTimeToKill {
+		if killAt.Sub(f.startedAt) >= minTimeToKill && f.wasStillThrottled(killAt) {
 			sinceStart := f.history.between(f.startedAt, killAt)
 			out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercentAt(f.cpuPeriod))
 		}
 	}
+}
+
+// wasStillThrottled is false for a container that has booted, and then waits for something else, such as its database.
+func (f *probeFailure) wasStillThrottled(killAt time.Time) bool {
+	last := f.history.between(killAt.Add(-limit.FinalSpan), killAt)
+	return ptr.Deref(last.throttledPercentAt(f.cpuPeriod), 0) >= 100*limit.StillThrottledShare
 }
 
 // addBaseline adds the throttling and CPU waits from just before the probe began to fail, for comparison.

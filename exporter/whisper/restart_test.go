@@ -233,11 +233,14 @@ func TestRestartAfterAStartupProbe(t *testing.T) {
 	end := pods.Restart{ExitCode: 143, Liveness: defaultProbe(), Startup: &pods.Probe{Timeout: 2 * time.Second, Period: 10 * time.Second, Failures: 60}}
 	stop := signalAt(600, 15, "runc")
 
-	got := reportOf(t, end, between(0, 500), stop)
+	got := reportOf(t, end, between(100, 600), stop)
 	assert.Equal(t, new(uint64(1)), got.StartupProbe)
 	assert.Equal(t, new(uint64(60)), got.ProbeFailures)
-	assert.InDelta(t, 75, *got.StoppedPercent, 1, "the whole start counts, although the last runs were not throttled")
+	assert.InDelta(t, 75, *got.StoppedPercent, 1, "the whole start counts, although the first runs were not throttled")
 	assert.Nil(t, got.AnsweredSeconds)
+
+	got = reportOf(t, end, between(0, 500), stop)
+	assert.InDelta(t, 0, *got.StoppedPercent, 1, "the container has booted, and waits for its database")
 
 	got = reportOf(t, end, between(0, 100), func(s int, c *sampler.Container) {
 		stop(s, c)
