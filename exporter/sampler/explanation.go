@@ -5,7 +5,7 @@ import "github.com/kernel-gossip/kernel-gossip/internal/delay"
 // explanation says which work a container's latest throttling has hit. The zero value means unknown work.
 type explanation struct {
 	requestDelaySeconds *float64 // see delay.Tally.TypicalDelay; nil unless requests explain the throttling
-	isServer            bool
+	wasServer           bool     // when the requests were last examined
 	byExecProbes        bool
 	reachesThresholds   bool // see judgeRareDelay
 }
@@ -27,8 +27,11 @@ func (s *Sampler) explainThrottling() {
 		isKnownWork := e.requestDelaySeconds != nil || e.byExecProbes
 		out.ThrottlingExplained = isKnownWork && !out.RequestsHarmed && !out.KeepsQueuing
 
+		// The explanation can be older than the container's current role. A delay from the time as a server does
+		// not become the delay of rare requests when the traffic pauses.
+		hasRareRequests := !e.wasServer && !out.IsServer()
 		out.RareRequestDelaySeconds = nil
-		if !e.isServer && !out.IsServer() && !out.RequestsHarmed {
+		if hasRareRequests && !out.RequestsHarmed {
 			out.RareRequestDelaySeconds = e.requestDelaySeconds
 		}
 		s.judgeRareDelay(st)
@@ -53,7 +56,7 @@ func (s *Sampler) explainByRequests(st *state) {
 		throttledShare *= delay.ContinuingFactor
 	}
 
-	e.isServer = st.out.IsServer()
+	e.wasServer = st.out.IsServer()
 	switch typical := tally.TypicalDelay(); {
 	case typical >= delay.MinStatedSeconds && tally.ExplainsThrottling(throttledShare) && tally.MeetsThrottling(throttledShare):
 		e.requestDelaySeconds = &typical

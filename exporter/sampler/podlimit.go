@@ -73,16 +73,14 @@ func (st *state) assignLimits() {
 	pod.Victims = nil
 
 	for _, member := range members {
-		c := &member.out
-		recent := member.effective.recent
 		member.quiet = member.asSharer().Quiet(st.busiest.asSharer())
-		c.Inherits = pod.PodLevel && st.passesLimitTo(member)
+		member.out.Inherits = pod.PodLevel && st.passesLimitTo(member)
+		member.out.ByPod = st.throttlesMember(member)
+	}
 
-		// The container's own quota explains at most a quarter of its throttled periods.
-		mostlyByPod := member.asSharer().Affected() && recent.throttledByOwn <= recent.throttledPeriods/4
-		hasBothLimits := pod.PodLevel && !c.Inherits
-		c.ByPod = mostlyByPod && (member.quiet || hasBothLimits)
-
+	// A quiet container that the pod's quota throttles is a victim of the busiest container.
+	for _, member := range members {
+		c := &member.out
 		c.Busiest = ""
 		if c.ByPod && member.quiet {
 			c.Busiest = st.busiest.out.Container
@@ -95,6 +93,17 @@ func (st *state) assignLimits() {
 		st.started = st.busiest.started
 		pod.AwaitsReadiness = st.busiest.out.AwaitsReadiness
 	}
+}
+
+// throttlesMember reports whether the quota of the pod st throttles a container, instead of the container's own
+// quota. The container's fields quiet and Inherits must be set.
+func (st *state) throttlesMember(member *state) bool {
+	// The container's own quota explains at most a quarter of its throttled periods.
+	recent := member.effective.recent
+	mostlyByPod := member.asSharer().Affected() && recent.throttledByOwn <= recent.throttledPeriods/4
+	hasBothLimits := st.out.PodLevel && !member.out.Inherits
+
+	return mostlyByPod && (member.quiet || hasBothLimits)
 }
 
 // asSharer returns a container's recent usage and throttle ratio, by which the containers that share a

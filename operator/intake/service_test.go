@@ -46,31 +46,39 @@ func TestEachMachineHasItsOwnFinding(t *testing.T) {
 }
 
 func TestLimitAlertsAboutServicesUpdateTheExportersFinding(t *testing.T) {
-	const delayed = webService + "/requests_delayed=0.400 "
-	limitOf := func(cgroup string) string {
+	const slice = "/apps.slice"
+
+	// These are parts of the alert's annotation "evidence".
+	const delay = webService + "/requests_delayed=0.400 "
+	lowLimitOf := func(cgroup string) string {
 		return fmt.Sprintf("%[1]s/limit=0.100 %[1]s/recommended=0.500 %[1]s/throttled_5m=0.200", cgroup)
 	}
 
-	for name, c := range map[string]struct{ status, evidence, cgroup string }{
-		"its own limit":        {"firing", delayed + limitOf(webService), webService},
-		"its slice's limit":    {"firing", delayed + limitOf("/apps.slice"), "/apps.slice"},
-		"after the fix":        {"firing", delayed, ""},
-		"the end":              {"resolved", delayed, webService},
-		"the end of a slice's": {"resolved", delayed + limitOf("/apps.slice"), "/apps.slice"},
+	for name, c := range map[string]struct {
+		status, evidence string
+		wantCgroup       string // empty if the alert is ignored
+	}{
+		"the service's limit is too low":   {status: "firing", evidence: delay + lowLimitOf(webService), wantCgroup: webService},
+		"the slice's limit is too low":     {status: "firing", evidence: delay + lowLimitOf(slice), wantCgroup: slice},
+		"the alert outlasts the fix":       {status: "firing", evidence: delay},
+		"the alert about the service ends": {status: "resolved", evidence: delay, wantCgroup: webService},
+		"the alert about the slice ends":   {status: "resolved", evidence: delay + lowLimitOf(slice), wantCgroup: slice},
 	} {
 		var stored workloads
 		b := newBed(Options{Workloads: &stored})
 		response := b.alerts(t, PathAlertmanager, serviceAlert(c.status, "CPULimitHarmful", "web1", c.evidence))
 
 		assert.Empty(t, stored, name)
-		if c.cgroup == "" {
+		if c.wantCgroup == "" {
 			assert.Contains(t, response, "1 ignored", name)
 			continue
 		}
 
 		require.Len(t, b.got, 1, name)
 		got := b.got[0]
-		assert.Equal(t, []string{event.TypeCPUThrottle, c.cgroup, event.HostPod("web1", c.cgroup)}, []string{got.Type, got.CgroupPath, got.PodName}, name)
+		assert.Equal(t, event.TypeCPUThrottle, got.Type, name)
+		assert.Equal(t, c.wantCgroup, got.CgroupPath, name)
+		assert.Equal(t, event.HostPod("web1", c.wantCgroup), got.PodName, name)
 		if !got.Resolved {
 			assert.Equal(t, new(0.5), got.CPU.RecommendedCPULimit, name)
 			assert.Equal(t, showsDelay, strengthOf(got), name)

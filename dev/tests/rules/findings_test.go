@@ -127,45 +127,57 @@ func TestTheWindowIsTheTimeWithData(t *testing.T) {
 // The limit changes at minute 20. Within two minutes, the finding must show the new limit and the
 // throttling since the change.
 func TestANewLimit(t *testing.T) {
-	before := backlogged(0.2, 1.1)
+	const oldLimit, recommended = 0.2, 1.1
+	const changeAt = 20*minute + 5*time.Second
+
 	for name, c := range map[string]struct {
-		after   state
-		finding string
-		percent float64
+		newLimit         float64
+		throttledPercent float64 // at the new limit
+		wantFinding      string
 	}{
-		"as recommended":     {busy(1.1, 1.1, 0.004), "Resolved", 0.4},
-		"without the margin": {busy(1, 1.1, 0.036), "Resolved", 3.6},
-		"still too low":      {busy(0.5, 1.1, 0.3), "LimitTooLow warning 1100m", 30},
+		"as recommended":     {newLimit: recommended, throttledPercent: 0.4, wantFinding: "Resolved"},
+		"without the margin": {newLimit: 1, throttledPercent: 3.6, wantFinding: "Resolved"},
+		"still too low":      {newLimit: 0.5, throttledPercent: 30, wantFinding: "LimitTooLow warning 1100m"},
 	} {
 		for _, inPlace := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, in place %t", name, inPlace), func(t *testing.T) {
-				s, change := story{end: 50 * minute}, 20*minute+5*time.Second
+				before := backlogged(oldLimit, recommended)
+				after := busy(c.newLimit, recommended, c.throttledPercent/100)
+
+				s := story{end: 50 * minute}
 				if inPlace {
-					s.run("web-0", 0, forever, until(change, before, c.after))
+					s.run("web-0", 0, forever, until(changeAt, before, after))
 				} else {
-					s.run("web-0", 0, change, always(before))
-					s.run("web-1", change-20*time.Second, forever, always(c.after))
+					s.run("web-0", 0, changeAt, always(before))
+					s.run("web-1", changeAt-20*time.Second, forever, always(after))
 				}
-				l := s.play(t)
-				l.holds(t, 8, 20, "LimitUntold warning 1100m")
-				soon := l[22].whisper.Status
+
+				minutes := s.play(t)
+				minutes.holds(t, 8, 20, "LimitUntold warning 1100m")
+
+				soon := minutes[22].whisper.Status
 				require.Len(t, soon.Changes, 1)
-				assert.Equal(t, limit.Format(c.after.limit), soon.Columns.Limit)
-				assert.Equal(t, &c.percent, soon.Changes[0].InterimPercentage)
-				assert.Nil(t, l[30].whisper.Status.Changes[0].MeasuredPercentage)
-				final := l[33].whisper.Status.Changes[0]
-				assert.Equal(t, &c.percent, final.MeasuredPercentage)
+				assert.Equal(t, limit.Format(c.newLimit), soon.Columns.Limit)
+				assert.Equal(t, &c.throttledPercent, soon.Changes[0].InterimPercentage)
+
+				// The final measurement replaces the interim one after more than ten minutes.
+				assert.Nil(t, minutes[30].whisper.Status.Changes[0].MeasuredPercentage)
+				final := minutes[33].whisper.Status.Changes[0]
+				assert.Equal(t, &c.throttledPercent, final.MeasuredPercentage)
 				assert.Nil(t, final.InterimPercentage)
-				if c.finding == "Resolved" {
-					l.holds(t, 22, 50, c.finding)
-					assert.Empty(t, l[50].alerts)
+
+				if c.wantFinding == "Resolved" {
+					minutes.holds(t, 22, 50, c.wantFinding)
+					assert.Empty(t, minutes[50].alerts)
 					return
 				}
+
+				// A limit that is still too low never resolves the finding.
 				for at := 21; at < 35; at++ {
-					assert.Equal(t, v1alpha1.Active, l[at].whisper.Status.Phase, "minute %d", at)
+					assert.Equal(t, v1alpha1.Active, minutes[at].whisper.Status.Phase, "minute %d", at)
 				}
-				l.holds(t, 35, 50, c.finding)
-				assert.Equal(t, &c.percent, l[50].whisper.Spec.Evidence.ThrottlePercentage)
+				minutes.holds(t, 35, 50, c.wantFinding)
+				assert.Equal(t, &c.throttledPercent, minutes[50].whisper.Spec.Evidence.ThrottlePercentage)
 			})
 		}
 	}
