@@ -121,14 +121,20 @@ eval-whatif: ## evaluate the recorded runs again
 record: ## record a cluster for the dashboards' tests
 	@$(MAKE) --no-print-directory e2e RECORD=$(CURDIR)/dashboards/testdata
 
-.PHONY: record-answers
+.PHONY: record-answers update-answers
 # Record the kernel's data about real programs, and update internal/tools/recorded/ANSWERS.md; takes two hours on a quiet machine,
 # as root (RUN='unseen harmed workloads' selects one scenario). A failed scenario still leaves its recording.
 record-answers: ## record the kernel data that make test replays
 	@status=0; for run in $(if $(RUN),'$(RUN)','harmed workloads' 'healthy software'); do \
 		$(MAKE) --no-print-directory e2e RUN="$$run" TAPES=internal/tools/recorded/testdata || status=1; \
 	done; \
-	go test -vet=off ./internal/tools/recorded -update; exit $$status
+	$(MAKE) --no-print-directory update-answers $(if $(RUN),,LIVE=1) && exit $$status
+# Replay the recordings, and write internal/tools/recorded/ANSWERS.md (LIVE=1 also requires the warnings of the recorded cluster).
+update-answers: ## write the answers for the recorded workloads
+	@status=0; \
+	go test -vet=off ./internal/tools/recorded -update || status=1; \
+	go -C dev test -vet=off ./tests/recorded -update $(if $(LIVE),-live) || status=1; \
+	exit $$status
 
 .PHONY: record-incident
 # Record 24 minutes of harmed, harmless and fixed workloads for the dashboards, as root.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -18,61 +17,53 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
-const (
-	page   = "ANSWERS.md"
-	absent = "-"
+// maxDelayError is the factor by which a time may differ from the client's gain.
+const maxDelayError = 1.5
 
-	// A row does not fit its client if a value is off by more than these factors.
-	maxDelayError = 1.5
-	maxLimitSize  = 2.5
-)
-
-var update = flag.Bool("update", false, "write the tables of "+page)
+var update = flag.Bool("update", false, "write the tables of ANSWERS.md, except for Prometheus's columns")
 
 func TestRecordedAnswers(t *testing.T) {
-	files, err := filepath.Glob("testdata/*" + Suffix)
-	require.NoError(t, err)
-	require.NotEmpty(t, files, "the recordings are missing; run make record-answers")
+	ForEachTape(t, ".", func(t *testing.T, name string, tape *Tape) {
+		rows := map[string]Cells{}
+		for _, a := range replay(t, tape) {
+			a.CheckLimit(t, a.limitCores())
+			rows[a.String()] = a.cells()
+		}
 
-	for _, file := range files {
-		section := strings.TrimSuffix(filepath.Base(file), Suffix)
-		t.Run(section, func(t *testing.T) {
-			if !*update {
-				t.Parallel()
-			}
-
-			tape, err := Read(file)
-			require.NoError(t, err)
-
-			table := tabulate(replay(t, tape))
-			if *update {
-				require.NoError(t, markdown.Update(page, section, table))
-			}
-
-			text, err := os.ReadFile(page)
-			require.NoError(t, err)
-			want, err := markdown.Section(string(text), section)
-			require.NoError(t, err)
-			assert.Equal(t, want, table, "If the new answers fit what the clients saw, run: go test ./internal/tools/recorded -update")
-		})
-	}
+		CheckAnswers(t, ".", name, rows, *update)
+	})
 }
 
-func tabulate(answers []*answer) string {
-	var rows [][]string
-	for _, a := range answers {
-		columns := a.columns()
-		rows = append(rows, []string{
-			a.Namespace + "/" + a.Name, a.describeHarm(), cmp.Or(columns.Impact, "no finding"), a.describeSeverities(),
-			cmp.Or(columns.Limit, absent), cmp.Or(columns.SetTo, absent), a.describeNeed(), a.describeClient(), a.describeMisfits(),
-		})
-	}
+func TestTheTapesAreSmall(t *testing.T) {
+	const maxBytes = 6_000_000
 
-	slices.SortFunc(rows, slices.Compare)
-	return markdown.Table([]string{"workload", "harm", "impact", "severity", "limit", "set to", "need", "its client saw", "does not fit"}, rows)
+	files, err := filepath.Glob("testdata/*" + Suffix)
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+
+	var total int64
+	for _, file := range files {
+		info, err := os.Stat(file)
+		require.NoError(t, err)
+		total += info.Size()
+	}
+	assert.LessOrEqual(t, total, int64(maxBytes))
+}
+
+func (a *answer) cells() Cells {
+	columns := a.columns()
+	return Cells{
+		"harm":           a.describeHarm(),
+		"impact":         cmp.Or(columns.Impact, "no finding"),
+		"severity":       a.describeSeverities(),
+		"limit":          cmp.Or(columns.Limit, Absent),
+		"set to":         cmp.Or(columns.SetTo, Absent),
+		"need":           a.describeNeed(),
+		"its client saw": a.describeClient(),
+		"does not fit":   a.describeMisfits(),
+	}
 }
 
 func (a *answer) columns() v1alpha1.Columns {
@@ -103,23 +94,23 @@ func (a *answer) describeSeverities() string {
 	if len(names) > mostListed {
 		return fmt.Sprintf("%s, after %d changes", names[len(names)-1], len(names)-1)
 	}
-	return cmp.Or(strings.Join(names, " → "), absent)
+	return cmp.Or(strings.Join(names, " → "), Absent)
 }
 
-// limitSize returns the recommended limit as a multiple of the need, or false if either is unknown.
-func (a *answer) limitSize() (float64, bool) {
+// limitCores returns the recommended limit, or 0.
+func (a *answer) limitCores() float64 {
 	setTo, err := resource.ParseQuantity(a.columns().SetTo)
-	if err != nil || a.NeedCores == 0 {
-		return 0, false
+	if err != nil {
+		return 0
 	}
-	return float64(setTo.MilliValue()) / (1000 * a.NeedCores), true
+	return float64(setTo.MilliValue()) / 1000
 }
 
 func (a *answer) describeNeed() string {
 	if a.NeedCores == 0 {
-		return absent
+		return Absent
 	}
-	if size, isKnown := a.limitSize(); isKnown {
+	if size, isKnown := a.SizeOf(a.limitCores()); isKnown {
 		return fmt.Sprintf("%s (×%.1f)", limit.Format(a.NeedCores), size)
 	}
 	return limit.Format(a.NeedCores)
@@ -129,7 +120,7 @@ func (a *answer) describeClient() string {
 	if a.GainSeconds > 0 {
 		return a.ClientSaw + "; gained " + impact.FormatSeconds(a.GainSeconds)
 	}
-	return cmp.Or(a.ClientSaw, absent)
+	return cmp.Or(a.ClientSaw, Absent)
 }
 
 func (a *answer) describeMisfits() string {
@@ -145,9 +136,8 @@ func (a *answer) describeMisfits() string {
 		isFound = isAboveInfo
 	}
 
-	stated := float64(harm.DelaySeconds)
+	stated := statedSeconds(harm)
 	hasBothDelays := stated > 0 && a.GainSeconds > 0
-	size, hasSize := a.limitSize()
 
 	var misfits []string
 	for _, m := range []struct {
@@ -159,12 +149,19 @@ func (a *answer) describeMisfits() string {
 		{"too severe", isHealthy && isAboveInfo},
 		{"delay too long", hasBothDelays && stated > maxDelayError*a.GainSeconds},
 		{"delay too short", hasBothDelays && !harm.LowerBound && maxDelayError*stated < a.GainSeconds},
-		{"limit too low", hasSize && size < 1},
-		{"limit too high", hasSize && size > maxLimitSize},
+		{"limit too high", a.IsTooHigh(a.limitCores())},
 	} {
 		if m.applies {
 			misfits = append(misfits, "**"+m.name+"**")
 		}
 	}
 	return strings.Join(misfits, ", ")
+}
+
+// statedSeconds returns the time that is the reason for a row, or 0.
+func statedSeconds(harm v1alpha1.Impact) float64 {
+	if harm.Type == v1alpha1.ImpactQueuedWork {
+		return float64(harm.QueueSeconds)
+	}
+	return cmp.Or(float64(harm.DelaySeconds), float64(harm.RareRequestDelaySeconds))
 }

@@ -1,11 +1,9 @@
 package recorded
 
 import (
-	"log/slog"
 	"slices"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/severity"
@@ -24,41 +22,25 @@ type answer struct {
 	row        *summary.Summary    // the workload's first row in the last list, or nil
 }
 
-// replay plays a tape at the time of its recording, on a fake clock.
+// replay returns the answers without Prometheus.
 func replay(t *testing.T, tape *Tape) (answers []*answer) {
 	for _, w := range tape.Workloads {
 		answers = append(answers, &answer{Workload: w})
 	}
 
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(tape.Began))
-		log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-		e := startExporter(t, tape, log)
-		o := startOperator(t, tape.Owners)
-
-		pods := tape.Pods
-		for _, clock := range tape.Clock {
-			time.Sleep(time.Until(tape.Began.Add(clock.Value.At)))
-			for ; len(pods) > 0 && pods[0].Sample <= clock.Sample; pods = pods[1:] {
-				e.updatePod(pods[0])
-				o.updatePod(pods[0])
-			}
-
-			snap, events := e.takeSample(clock.Sample)
+		r := StartReplay(t, tape)
+		for r.Next() {
 			for _, a := range answers {
-				a.noteVerdict(snap)
+				a.noteVerdict(r.Snapshot)
 			}
-
-			for _, event := range events {
-				o.receive(event)
-			}
-			if len(events) > 0 {
-				noteRows(answers, o.list())
+			if len(r.Events) > 0 {
+				noteRows(answers, r.operator.list())
 			}
 		}
 
-		o.reconcile(func(string) bool { return true })
-		noteRows(answers, o.list())
+		r.operator.reconcile(func(string) bool { return true })
+		noteRows(answers, r.operator.list())
 	})
 	return answers
 }

@@ -40,6 +40,12 @@ func TestATableRejectsAnUnknownColumn(t *testing.T) {
 	assert.ErrorContains(t, err, ".Value.Waited")
 }
 
+func TestAnOlderTableLacksANewField(t *testing.T) {
+	var table Table[Neighbor]
+	require.NoError(t, json.Unmarshal([]byte(`{"Rows": 1, "Columns": {".Value.ID": {"Values": [7], "Unit": 1}}}`), &table))
+	assert.Equal(t, Table[Neighbor]{{Value: Neighbor{ID: 7}}}, table)
+}
+
 func TestACountersRoundingErrorDoesNotGrow(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	var table Table[cgroup.CPUStat]

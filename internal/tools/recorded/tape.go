@@ -18,8 +18,12 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 )
 
-// Suffix ends the name of a tape's file.
-const Suffix = ".json.zst"
+const (
+	// Suffix ends the name of a tape's file.
+	Suffix = ".json.zst"
+	// HealthyTape is the name of the tape with the healthy software.
+	HealthyTape = "healthy"
+)
 
 // Tape is the recording of one node. It has one sample per second.
 type Tape struct {
@@ -41,7 +45,12 @@ type Tape struct {
 	// Workloads are the rows of the table. Owners existed at the end.
 	Workloads []Workload
 	Owners    Owners
+
+	Live *Live `json:",omitempty"` // nil in older tapes
 }
+
+// End returns the time of the last sample.
+func (t *Tape) End() time.Time { return t.Began.Add(t.Clock[len(t.Clock)-1].Value.At) }
 
 // Clock is the time of a sample, since Tape.Began.
 type Clock struct{ At time.Duration }
@@ -107,6 +116,8 @@ type Workload struct {
 	// These values were measured after a higher limit had ended the throttling. They are 0 without such a measurement.
 	GainSeconds, NeedCores float64
 }
+
+func (w Workload) String() string { return w.Namespace + "/" + w.Name }
 
 // Write stores the tape as compressed JSON.
 func (t *Tape) Write(path string) error {

@@ -1,0 +1,83 @@
+package recorded
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
+)
+
+// ForEachTape runs a parallel subtest for each tape below dir, which is this package's directory.
+func ForEachTape(t *testing.T, dir string, test func(t *testing.T, name string, tape *Tape)) {
+	files, err := os.ReadDir(filepath.Join(dir, "testdata"))
+	require.NoError(t, err, "the recordings are missing; run make record-answers")
+
+	for _, file := range files {
+		name := strings.TrimSuffix(file.Name(), Suffix)
+		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name == HealthyTape {
+				t.Skip("this tape takes as long as all others together")
+			}
+			t.Parallel()
+
+			tape, err := Read(filepath.Join(dir, "testdata", file.Name()))
+			require.NoError(t, err)
+			test(t, name, tape)
+		})
+	}
+}
+
+// Replay plays a tape through the exporter, which sends its events to the operator.
+type Replay struct {
+	Operator *operatortest.Operator
+	// Snapshot and Events belong to the last sample.
+	Snapshot *sampler.Snapshot
+	Events   []event.Event
+
+	exporter *exporter
+	operator *operator
+
+	began time.Time
+	// These lists have what is still to be played.
+	clock Table[Clock]
+	pods  []PodVersion
+}
+
+// StartReplay must be called in a bubble of testing/synctest. It advances the clock to the time of the recording.
+func StartReplay(t *testing.T, tape *Tape) *Replay {
+	time.Sleep(time.Until(tape.Began))
+
+	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	o := startOperator(t, tape.Owners)
+
+	return &Replay{Operator: o.Operator, exporter: startExporter(t, tape, log), operator: o, began: tape.Began, clock: tape.Clock, pods: tape.Pods}
+}
+
+// Next plays the next sample. It returns false at the end of the tape.
+func (r *Replay) Next() bool {
+	if len(r.clock) == 0 {
+		return false
+	}
+	next := r.clock[0]
+	r.clock = r.clock[1:]
+
+	time.Sleep(time.Until(r.began.Add(next.Value.At)))
+	for ; len(r.pods) > 0 && r.pods[0].Sample <= next.Sample; r.pods = r.pods[1:] {
+		r.exporter.updatePod(r.pods[0])
+		r.operator.updatePod(r.pods[0])
+	}
+
+	r.Snapshot, r.Events = r.exporter.takeSample(next.Sample)
+	for _, e := range r.Events {
+		r.operator.receive(e)
+	}
+	return true
+}
