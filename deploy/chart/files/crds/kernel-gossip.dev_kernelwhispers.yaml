@@ -1399,8 +1399,8 @@ spec:
                 - limitCores
                 type: object
               recommendations:
-                description: Recommendations are possible fixes, with the best fix
-                  first.
+                description: Recommendations are possible fixes, best first. Only
+                  a "Try first" fix comes last.
                 items:
                   description: Recommendation is a possible fix.
                   properties:
