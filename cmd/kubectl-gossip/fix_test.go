@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -20,6 +23,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/plugin"
@@ -54,6 +58,12 @@ func limitFinding(name, container string, finding v1alpha1.Finding, limit string
 // content of that file, and all output.
 func runFix(t *testing.T, text, line string, objects ...client.Object) (file, output string) {
 	t.Helper()
+	return runFixWith(t, interceptor.Funcs{}, text, line, objects...)
+}
+
+// runFixWith is like runFix, but the given functions handle the requests to the cluster.
+func runFixWith(t *testing.T, funcs interceptor.Funcs, text, line string, objects ...client.Object) (file, output string) {
+	t.Helper()
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("app.yaml", []byte(text), 0o640))
 	scheme := runtime.NewScheme()
@@ -64,7 +74,7 @@ func runFix(t *testing.T, text, line string, objects ...client.Object) (file, ou
 	c := f.command()
 	c.Flags().BoolVarP(&f.all, "all-namespaces", "A", false, "") // This flag belongs to the parent command.
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		return f.run(c.Context(), fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).Build(), &out)
+		return f.run(c.Context(), fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithInterceptorFuncs(funcs).Build(), &out)
 	}
 	c.SilenceUsage = true
 	c.SetErr(&out)
@@ -163,6 +173,45 @@ func TestFixFollowsFindings(t *testing.T) {
 			}
 			file, output := runFix(t, c.text, c.line, append(c.objects, deployed(t, c.live))...)
 			assert.Equal(t, strings.NewReplacer(c.replaced...).Replace(c.text), file, output)
+			assert.Contains(t, output, c.output)
+		})
+	}
+}
+
+func TestFixWithoutPermissionForNodes(t *testing.T) {
+	const (
+		refused   = "no permission to read nodes). To raise only the limit, add --keep-request."
+		unchecked = "It was not fully checked"
+		both      = "{limits: {cpu: 750m, memory: 1Gi}, requests: {cpu: 750m, memory: 1Gi}}"
+		onlyLimit = "{limits: {cpu: 750m, memory: 1Gi}, requests: {cpu: 200m, memory: 1Gi}}"
+		unchanged = "{limits: {cpu: 200m, memory: 1Gi}, requests: {cpu: 200m, memory: 1Gi}}"
+	)
+	forbidNodes := interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
+		if _, isNodes := list.(*corev1.NodeList); isNodes {
+			return apierrors.NewForbidden(corev1.Resource("nodes"), "", errors.New("no"))
+		}
+		return c.List(ctx, list, opts...)
+	}}
+
+	for name, c := range map[string]struct {
+		strategy, flags   string
+		operatorFoundRoom bool
+		resources, output string
+	}{
+		"the operator found room":    {"Recreate", "", true, both, unchecked},
+		"the operator found no room": {"Recreate", "", false, unchanged, refused},
+		"the request is kept":        {"Recreate", "--keep-request", false, onlyLimit, "Burstable"},
+		"the user's own limit":       {"Recreate", "--limit 750m", true, unchanged, refused},
+		"the old pod keeps running":  {"RollingUpdate", "--limit 750m", false, both, unchecked},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := deploymentManifest("web", unchanged) + "  strategy: {type: " + c.strategy + "}\n"
+			w := limitFinding("web", "app", v1alpha1.LimitTooLow, "750m")
+			w.Status.Patch = "kind: Deployment"
+			w.Status.Recommendations[0].KeepRequest = &v1alpha1.KeepRequest{Request: "200m", Required: !c.operatorFoundRoom}
+
+			file, output := runFixWith(t, forbidNodes, text, "deploy/web . --write "+c.flags, w, deployed(t, text))
+			assert.Contains(t, file, c.resources, output)
 			assert.Contains(t, output, c.output)
 		})
 	}

@@ -13,6 +13,8 @@ type Rejection struct {
 	By string
 	// Reason explains the rejection in a sentence that mentions that object.
 	Reason string
+	// Unknown is set if the pod may be acceptable, but something prevented the check.
+	Unknown error
 }
 
 // newRejection builds a sentence whose subject is the rejecting object, such as "Node worker-1".
@@ -90,49 +92,4 @@ func validateResource(spec *corev1.PodSpec, name corev1.ResourceName) *Rejection
 	}
 
 	return first
-}
-
-// Node is a node that a pod must fit on.
-type Node struct {
-	Name        string
-	Allocatable corev1.ResourceList
-	// Reserved is the sum of the requests of the node's other pods. It counts only pods that can't
-	// move away to make room.
-	Reserved corev1.ResourceList
-}
-
-// Schedule checks a change of a pod's spec. It returns why the changed pod would not fit on its
-// nodes, or nil if the pod would fit. Both specs must have their defaults applied (see
-// [Cluster.Default]).
-func (c Cluster) Schedule(before, after *corev1.PodSpec) *Rejection {
-	for _, name := range Resources() {
-		request := Amount(Requests(after), name)
-		if c.Nodes == nil || request <= Amount(Requests(before), name) {
-			continue
-		}
-
-		nodes, err := c.Nodes()
-		if err != nil {
-			return &Rejection{By: "Node", Reason: fmt.Sprintf("It is unknown whether the larger %s request fits on the nodes (%v).", Noun(name), err)}
-		}
-
-		for _, n := range nodes {
-			_, known := n.Allocatable[name]
-			allocatable := Amount(n.Allocatable, name)
-			reserved := Amount(n.Reserved, name)
-			if !known || request <= allocatable-reserved {
-				continue
-			}
-
-			others := ""
-			if reserved > 0 {
-				others = ", of which other pods reserve " + Format(name, reserved)
-			}
-
-			return newRejection("Node "+n.Name, "has %s of allocatable %s%s, so a pod that requests %s would not fit",
-				Format(name, allocatable), Noun(name), others, Format(name, request))
-		}
-	}
-
-	return nil
 }

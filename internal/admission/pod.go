@@ -24,8 +24,8 @@ import (
 type Cluster struct {
 	LimitRanges []Range
 	Quotas      []corev1.ResourceQuota
-	// Nodes returns the nodes that the pod must fit on. It is called only if a request grows, and may be nil.
-	Nodes func() ([]Node, error)
+	// Placement returns where the new pods must fit. It is called only if a request grows, and may be nil.
+	Placement func() (Placement, error)
 }
 
 // Resources returns the resources that this package checks.

@@ -1,9 +1,12 @@
 package change
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
@@ -31,6 +34,19 @@ func CombineLimits(w Workload, patches []string) string {
 	}
 
 	return printable.Command("kubectl", "patch", w.Ref().String(), "-n", w.Namespace, "--patch", string(patch))
+}
+
+// CPURequestIn returns the CPU request that a result of [Change.Patch] for a workload of the given kind sets,
+// or 0. A container's request takes precedence over the pod-level request.
+func CPURequestIn(kind, patch string) int64 {
+	spec, _ := parsePatch(kind, patch)
+	text := spec.Resources.Requests[corev1.ResourceCPU]
+	for _, c := range slices.Concat(spec.Containers, spec.InitContainers) {
+		text = cmp.Or(c.Resources.Requests[corev1.ResourceCPU], text)
+	}
+
+	request, _ := resource.ParseQuantity(text) // An error leaves the quantity at 0.
+	return request.MilliValue()
 }
 
 // parsePatch returns the pod spec in a result of [Change.Patch] for a workload of the given kind.

@@ -49,6 +49,8 @@ type Plan struct {
 	Capped bool
 	// Obstacle says why the change must not be applied. It is empty if the change is safe.
 	Obstacle string
+	// Misfit is set if the obstacle is that a larger request is not known to fit on the nodes.
+	Misfit *admission.Rejection
 	// Notes are sentences about consequences other than the new value.
 	Notes []string
 	// Summary states which fields change and which keep their values.
@@ -259,8 +261,9 @@ func (p *Planner) planClosestAllowed(want, present, step int64, o Options, chang
 
 	// If the pod does not fit on a node, don't fall back to the largest request that fits. Such a
 	// request would leave the node no room for anything else.
-	if rejected := p.Cluster.Schedule(p.before, after); rejected != nil {
-		plan.Obstacle = rejected.Reason
+	plan.Misfit = p.checkFit(plan.Change)
+	if plan.Misfit != nil {
+		plan.Obstacle = plan.Misfit.Reason
 	}
 
 	plan.Notes = append(plan.Notes, p.describeConsequences(plan.Change, after)...)
@@ -442,6 +445,16 @@ func (p *Planner) checkAdmission(c Change) *admission.Rejection {
 	}
 
 	return p.admitBefore137(c)
+}
+
+// checkFit returns why the pods are not known to fit on the nodes after a change, alone or with offered changes.
+func (p *Planner) checkFit(c Change) *admission.Rejection {
+	for _, spec := range p.possibleSpecs {
+		if rejected := p.Cluster.Schedule(p.before, p.effectiveSpec(c.Apply(spec)), c.Resource); rejected != nil {
+			return rejected
+		}
+	}
+	return nil
 }
 
 // changesQOSClass reports whether a change, alone or with offered changes, gives the pod another QoS

@@ -3,14 +3,13 @@ package podtemplate
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	scheduling "k8s.io/component-helpers/scheduling/corev1"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"k8s.io/klog/v2"
@@ -25,112 +24,31 @@ const (
 	// large cluster are therefore listed less often.
 	ttlPerNode   = 100 * time.Millisecond
 	nodesPerPage = 200
-	// maxInspectedNodes is the number of nodes for which the other pods' requests are read. The smallest
-	// nodes are inspected first.
-	maxInspectedNodes = 3
-	// maxDaemonNodes replaces maxInspectedNodes for a DaemonSet. All its nodes must be inspected, because
-	// a rollout deletes a pod even if the replacement does not fit. Each node costs one request.
-	maxDaemonNodes = 50
 )
 
-// nodesOf returns the nodes on which a workload's pods must fit. Normally, these are the nodes on
-// which the pods run. If no pod is running, nodesOf returns the largest node that the spec allows.
-// For a DaemonSet without running pods, it returns all nodes that the spec allows.
-func (r *Reader) nodesOf(ctx context.Context, kind string, spec *corev1.PodSpec, pods []corev1.Pod) ([]admission.Node, error) {
-	usedNodes := map[string]bool{}
-	ownPods := map[client.ObjectKey]bool{}
-	for i := range pods {
-		usedNodes[pods[i].Spec.NodeName] = true
-		ownPods[client.ObjectKeyFromObject(&pods[i])] = true
-	}
-	delete(usedNodes, "") // pods that are not scheduled yet
-
-	nodes, err := r.selectNodes(ctx, kind, spec, usedNodes)
-	if err != nil {
-		return nil, err
-	}
-
-	// Reading a node's other pods costs one request, so only the first nodes, the smallest, are inspected.
-	inspected := maxInspectedNodes
-	if kind == "DaemonSet" {
-		inspected = maxDaemonNodes
-		switch {
-		case len(nodes) > maxDaemonNodes:
-			return nil, fmt.Errorf("the DaemonSet runs on more than %d nodes, which are too many to check", maxDaemonNodes)
-		case len(nodes) < len(usedNodes):
-			return nil, errors.New("a node of the DaemonSet was not found")
-		}
-	}
-
-	allowed, err := r.listAllowedNodes(ctx, spec)
-	if err != nil {
-		return nil, err
-	}
-
-	// If a pod can move to another node, it competes only with pods that run on every node, such as
-	// DaemonSet pods.
-	boundToNode := kind == "DaemonSet" || kind == "Pod" || len(allowed) == 1
-	var result []admission.Node
-	for i, n := range nodes {
-		node := admission.Node{Name: n.Name, Allocatable: n.Status.Allocatable, Reserved: corev1.ResourceList{}}
-		if i < inspected {
-			residents, err := r.listResidents(ctx, n.Name)
-			if err != nil {
-				return nil, err
-			}
-			for _, p := range residents {
-				if !ownPods[p.key] && (boundToNode || p.onEveryNode) {
-					addResources(node.Reserved, p.requests)
-				}
-			}
-		}
-		result = append(result, node)
-	}
-
-	return result, nil
-}
-
-// selectNodes returns the nodes whose names are in used. If there are none, it returns the largest node
-// that the spec allows, or all allowed nodes for a DaemonSet. The kind Pod has no such fallback, because a
-// pod is resized on its own node.
-func (r *Reader) selectNodes(ctx context.Context, kind string, spec *corev1.PodSpec, used map[string]bool) ([]*corev1.Node, error) {
+// listNodesWith is like listNodes, but reloads a short list that lacks one of the named nodes.
+func (r *Reader) listNodesWith(ctx context.Context, names []string) ([]*corev1.Node, error) {
 	all, err := r.listNodes(ctx)
 	if err != nil {
 		return nil, err
 	}
-	isUnused := func(n *corev1.Node) bool { return !used[n.Name] }
-	nodes := slices.DeleteFunc(slices.Clone(all), isUnused)
 
-	cacheLacksNode := len(nodes) < len(used)
+	cacheLacksNode := len(selectNamed(all, names)) < len(names)
 	cheapToReload := len(all) < nodesPerPage
 	if cacheLacksNode && cheapToReload {
 		r.lists.Remove(listKey{what: "nodes"})
-		all, err = r.listNodes(ctx)
-		if err != nil {
-			return nil, err
-		}
-		nodes = slices.DeleteFunc(slices.Clone(all), isUnused)
-	}
-	if len(nodes) > 0 || kind == "Pod" {
-		return nodes, nil
+		return r.listNodes(ctx)
 	}
 
-	allowed, err := r.listAllowedNodes(ctx, spec)
-	if kind == "DaemonSet" || len(allowed) == 0 {
-		return allowed, err
-	}
-	return allowed[len(allowed)-1:], nil // the largest node
+	return all, nil
 }
 
-func (r *Reader) listAllowedNodes(ctx context.Context, spec *corev1.PodSpec) ([]*corev1.Node, error) {
-	all, err := r.listNodes(ctx)
-	return slices.DeleteFunc(slices.Clone(all), func(n *corev1.Node) bool { return !allowsNode(spec, n) }), err
+func selectNodes(all []*corev1.Node, keep func(*corev1.Node) bool) []*corev1.Node {
+	return slices.DeleteFunc(slices.Clone(all), func(n *corev1.Node) bool { return !keep(n) })
 }
 
-func addResources(sum, list corev1.ResourceList) {
-	for _, name := range admission.Resources() {
-		sum[name] = admission.Quantity(name, admission.Amount(sum, name)+admission.Amount(list, name))
-	}
+func selectNamed(all []*corev1.Node, names []string) []*corev1.Node {
+	return selectNodes(all, func(n *corev1.Node) bool { return slices.Contains(names, n.Name) })
 }
 
 // allowsNode reports whether a pod may be scheduled on a node. It ignores the taints for temporary conditions.
@@ -139,15 +57,23 @@ func allowsNode(spec *corev1.PodSpec, n *corev1.Node) bool {
 		return spec.NodeName == n.Name
 	}
 
-	isLastingTaint := func(t *corev1.Taint) bool {
-		return t.Effect != corev1.TaintEffectPreferNoSchedule && !strings.HasPrefix(t.Key, "node.kubernetes.io/")
-	}
-	const comparisonOperators = true // Tolerations may use Lt and Gt.
-	_, repelled := scheduling.FindMatchingUntoleratedTaint(klog.Background(), n.Spec.Taints, spec.Tolerations,
-		isLastingTaint, comparisonOperators)
-	matches, err := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *spec}).Match(n)
+	isLasting := func(t *corev1.Taint) bool { return !strings.HasPrefix(t.Key, "node.kubernetes.io/") }
+	return matchesAffinity(spec, n) && toleratesTaints(spec.Tolerations, n, isLasting)
+}
 
-	return err == nil && matches && !repelled
+// matchesAffinity reports whether a node satisfies a pod's node selector and required node affinity.
+func matchesAffinity(spec *corev1.PodSpec, n *corev1.Node) bool {
+	matches, err := nodeaffinity.GetRequiredNodeAffinity(&corev1.Pod{Spec: *spec}).Match(n)
+	return err == nil && matches
+}
+
+// toleratesTaints reports whether none of the selected taints keeps a pod off a node.
+func toleratesTaints(tolerations []corev1.Toleration, n *corev1.Node, isSelected func(*corev1.Taint) bool) bool {
+	const comparisonOperators = true // Tolerations may use Lt and Gt.
+	counts := func(t *corev1.Taint) bool { return t.Effect != corev1.TaintEffectPreferNoSchedule && isSelected(t) }
+	_, repelled := scheduling.FindMatchingUntoleratedTaint(klog.Background(), n.Spec.Taints, tolerations, counts, comparisonOperators)
+
+	return !repelled
 }
 
 // listNodes returns all nodes, reduced to the fields that scheduling depends on. The node with the
@@ -164,7 +90,7 @@ func (r *Reader) listNodes(ctx context.Context) ([]*corev1.Node, error) {
 			for _, n := range page.Items {
 				all = append(all, &corev1.Node{
 					ObjectMeta: metav1.ObjectMeta{Name: n.Name, Labels: n.Labels},
-					Spec:       corev1.NodeSpec{Taints: n.Spec.Taints},
+					Spec:       corev1.NodeSpec{Taints: n.Spec.Taints, Unschedulable: n.Spec.Unschedulable},
 					Status:     corev1.NodeStatus{Allocatable: n.Status.Allocatable},
 				})
 			}
@@ -191,6 +117,23 @@ type resident struct {
 	key         client.ObjectKey
 	requests    corev1.ResourceList
 	onEveryNode bool
+	// antiAffinity selects the pods that may not be scheduled beside this pod.
+	antiAffinity []corev1.PodAffinityTerm
+}
+
+// repels reports whether a resident's anti-affinity may keep a pod with the given labels off the node.
+func (p resident) repels(podLabels labels.Set) bool {
+	return slices.ContainsFunc(p.antiAffinity, func(term corev1.PodAffinityTerm) bool {
+		selector, err := metav1.LabelSelectorAsSelector(term.LabelSelector)
+		return err != nil || selector.Matches(podLabels)
+	})
+}
+
+func requiredAntiAffinity(spec *corev1.PodSpec) []corev1.PodAffinityTerm {
+	if spec.Affinity == nil || spec.Affinity.PodAntiAffinity == nil {
+		return nil
+	}
+	return spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution
 }
 
 // listResidents returns the pods that reserve resources on a node.
@@ -208,9 +151,10 @@ func (r *Reader) listResidents(ctx context.Context, node string) ([]resident, er
 			if p := &pods.Items[i]; !hasEnded(p) {
 				kind := owner.Of(p).Kind
 				all = append(all, resident{
-					key:         client.ObjectKeyFromObject(p),
-					requests:    admission.Requests(&p.Spec),
-					onEveryNode: kind == "DaemonSet" || kind == "StaticPod",
+					key:          client.ObjectKeyFromObject(p),
+					requests:     admission.Reservation(p),
+					onEveryNode:  kind == "DaemonSet" || kind == "StaticPod",
+					antiAffinity: requiredAntiAffinity(&p.Spec),
 				})
 			}
 		}

@@ -34,6 +34,8 @@ type Workload struct {
 	Reference *metav1.OwnerReference
 	// Target is nil if the template is unknown or does not have the container.
 	Target *change.Target
+	// Placement returns where a larger request must fit. Unlike Target, it is also known without a template. It may be nil.
+	Placement func() (admission.Placement, error)
 	// Lacks reports that the template does not have the container. For the empty container name, it
 	// reports that the template has no pod-level CPU limit.
 	Lacks    bool
@@ -109,7 +111,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
 
-	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
+	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Placement: r.placeWithoutTemplate(ctx, id)}
 	object, err := r.getObject(ctx, id)
 	switch {
 	case apierrors.IsNotFound(err) && r.isCustom(ctx, id):
@@ -161,9 +163,10 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	cluster, clusterErr := r.readNamespacePolicies(ctx, id.Namespace)
 	w.Unknown = cmp.Or(w.Unknown, clusterErr, podsErr)
 	w.Target = &change.Target{Spec: &template.Spec, Container: container, Pods: w.Rollout.Pods(), Cluster: cluster}
-	w.Target.Cluster.Nodes = sync.OnceValues(func() ([]admission.Node, error) {
-		return r.nodesOf(ctx, id.Kind, &template.Spec, pods)
+	w.Placement = sync.OnceValues(func() (admission.Placement, error) {
+		return r.place(ctx, replacement{rollout: w.Rollout, spec: &template.Spec, pods: pods, hasAllPods: complete, podsErr: podsErr})
 	})
+	w.Target.Cluster.Placement = w.Placement
 	if len(pods) > 0 {
 		copyAdmissionChanges(w.Target, &pods[0].Spec) // adds injected sidecars and the like to the template
 	}
@@ -196,11 +199,12 @@ func (r *Reader) readCustom(ctx context.Context, id change.Workload, container s
 	running, pod := r.findRunning(ctx, id, container)
 	id.Kind = cmp.Or(pod.Owner.Kind, id.Kind) // The caller may know the kind only in lower case.
 	w := Workload{
-		Rollout:  rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
-		Custom:   true,
-		Replicas: running,
-		Limited:  pod.limitedContainers(),
-		Manager:  pod.generator,
+		Rollout:   rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
+		Custom:    true,
+		Replicas:  running,
+		Limited:   pod.limitedContainers(),
+		Manager:   pod.generator,
+		Placement: r.placeWithoutTemplate(ctx, id),
 	}
 
 	// An error is ignored, because a custom workload gets no command anyway.
@@ -212,9 +216,7 @@ func (r *Reader) readCustom(ctx context.Context, id change.Workload, container s
 // not be read.
 func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string) (change.Target, error) {
 	cluster, err := r.readNamespacePolicies(ctx, pod.Namespace)
-	cluster.Nodes = sync.OnceValues(func() ([]admission.Node, error) {
-		return r.nodesOf(ctx, "Pod", &pod.Spec, []corev1.Pod{*pod})
-	})
+	cluster.Placement = sync.OnceValues(func() (admission.Placement, error) { return r.placeResize(ctx, pod) })
 
 	return change.Target{
 		Spec:      &pod.Spec,

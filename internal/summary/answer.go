@@ -274,6 +274,10 @@ func (s *Summary) addKeptRequest(a *Answer, r v1alpha1.Recommendation) {
 	decision, _ := r.Decision()
 	kept.Reason = strings.TrimSpace(limit.CaveatFrom(decision, ptr.Deref(s.LimitCores, 0)) + " " + k.Reason)
 	kept.Warnings = a.Action.Warnings // They say why the request can't follow the limit.
+	if kept.Command == "" && r.SourceCommand != "" {
+		kept.Command = r.SourceCommand
+		kept.InCheckout = true
+	}
 	a.Action = &kept
 }
 
@@ -285,6 +289,16 @@ func mustKeepRequest(r *v1alpha1.Recommendation) bool {
 
 	hasOnlyCommand := r.Command == "" && r.KeepRequest.Command != "" // Earlier releases stored no Required.
 	return r.KeepRequest.Required || hasOnlyCommand
+}
+
+// IsKnownToFit reports whether the operator has checked that the pods fit on the nodes with the recommended
+// limit, and with the request that the limit needs.
+func (s *Summary) IsKnownToFit() bool {
+	r := s.Advice()
+	if r == nil || mustKeepRequest(r) {
+		return false
+	}
+	return s.Patch != "" || r.SourceCommand != "" // A pod's finding has neither.
 }
 
 // fixesOfWorstPod returns the fixes that only the finding of the worst pod has, such as spreading the load.

@@ -109,11 +109,8 @@ func flagsOf(r v1alpha1.Recommendation) string {
 
 func TestCommandForTheCPULimit(t *testing.T) {
 	const (
-		limit    = "--limits=cpu=1200m"
-		both     = limit + " --requests=cpu=1200m"
-		neighbor = "{apiVersion: v1, kind: Pod, metadata: {name: neighbor}, spec: {nodeName: small, containers: [{name: app, resources: {requests: {cpu: 900m}}}]}}"
-		daemon   = `{apiVersion: v1, kind: Pod, metadata: {name: agent, ownerReferences: [{kind: DaemonSet, name: agent, controller: true}]},
-			spec: {nodeName: small, containers: [{name: agent, resources: {requests: {cpu: 900m}}}]}}`
+		limit = "--limits=cpu=1200m"
+		both  = limit + " --requests=cpu=1200m"
 	)
 	plain := web(app(burstable))
 	for name, c := range map[string]struct {
@@ -157,18 +154,10 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"within a pod-level limit": {objects: []string{web(app(burstable) + ", resources: {limits: {cpu: 2}}")}, flags: limit},
 		"above a pod-level limit":  {objects: []string{web(app(burstable) + ", resources: {limits: {cpu: 1}}")}, says: "from 1000m to 1700m", patch: "      resources:\n        limits:\n          cpu: 1700m"},
 
-		"a node with room":      {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2")}, flags: both},
-		"a small node":          {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "1"), node("large", "8")}, says: "Node small has 1000m"},
-		"a node with a daemon":  {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), node("large", "8"), daemon}, says: "other pods reserve 900m"},
-		"the only node is full": {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), neighbor}, says: "other pods reserve 900m"},
-		"one of two is full":    {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed), ""), node("small", "2"), node("large", "8"), neighbor}, flags: both},
-		"no pod, a large node":  {objects: []string{web(app(guaranteed)), node("small", "1"), node("large", "8")}, flags: both},
-		"no pod, no large node": {objects: []string{web(app(guaranteed)), node("small", "1")}, says: "Node small"},
-		"a limit above a node":  {objects: []string{plain, podOfWeb(app(burstable), ""), node("small", "1")}, flags: limit},
+		"a limit above a node": {objects: []string{plain, podOfWeb(app(burstable), ""), node("small", "1")}, flags: limit},
 
 		"forbidden quotas":              {objects: []string{plain}, unreadable: "ResourceQuota", says: "no permission to read ResourceQuotas"},
 		"unreachable LimitRanges":       {objects: []string{plain}, unreadable: "LimitRange", err: errors.New("timeout"), says: "failed to read LimitRanges"},
-		"forbidden nodes":               {objects: []string{web(app(guaranteed))}, unreadable: "Node", says: "no permission to read nodes"},
 		"forbidden nodes, same request": {objects: []string{plain}, unreadable: "Node", flags: limit},
 
 		"Helm": {objects: []string{webWith(app(burstable), "annotations: {meta.helm.sh/release-name: store, meta.helm.sh/release-namespace: shop}", "")},
@@ -357,7 +346,7 @@ func TestAGuaranteedPodThatWouldFitNoNodeKeepsItsRequest(t *testing.T) {
 		"a small node": {guaranteed, "1", 0.5, true},
 		"a small step": {"{limits: {cpu: 900m, memory: 1Gi}}", "1", 0.9, true},
 	} {
-		b := clusterWith(t, []string{web(app(c.resources)), podOfWeb(app(c.resources), "phase: Running"), node("small", c.nodeCPUs)}, "", nil)
+		b := clusterWith(t, []string{workloadWith("Deployment", "replicas: 1", app(c.resources)), podOfWeb(app(c.resources), "phase: Running"), node("small", c.nodeCPUs)}, "", nil)
 		w := b.sendWorkload(needing(t, func(r *workload.Report) {
 			r.Evidence.CPULimitCores = &c.limit
 			r.Evidence.CPUUsageCores = new(c.limit / 2)

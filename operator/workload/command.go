@@ -90,21 +90,25 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	}
 
 	x.blocked = plan.Obstacle != "" || obstacle != ""
-	// A workload that a controller generates gets no patch, because the change belongs in its owner.
-	if !x.blocked && m.Tool != owner.Controller {
-		st.Patch = plan.Patch(x.id)
-		if st.Patch != "" && m.HasSource() {
-			st.Patch = fmt.Sprintf("# Managed by %s. Make this change in the source, not in the cluster.\n%s", m, st.Patch)
-		}
-	}
-
-	if m.HasSource() && !x.blocked && !plan.PodLevel() {
-		r.SourceCommand = x.fixCommand(m, plan.Container)
-	}
-
 	r.KeepRequest = x.keepRequest(plan)
-	if r.KeepRequest != nil && m.HasSource() && !plan.PodLevel() {
-		r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
+	mustKeepRequest := r.KeepRequest != nil && r.KeepRequest.Required
+	switch {
+	case mustKeepRequest:
+		kept := x.planner.LimitAsBurstable(cpu, plan.Value)
+		st.Patch = x.formatPatch(kept, m, "# The request stays, so the pod becomes Burstable.\n")
+	case !x.blocked:
+		st.Patch = x.formatPatch(plan, m, "")
+	}
+
+	switch {
+	case !m.HasSource():
+	case mustKeepRequest:
+		r.SourceCommand = x.fixCommand(m, plan.Container, "--keep-request")
+	case !x.blocked && !plan.PodLevel():
+		r.SourceCommand = x.fixCommand(m, plan.Container)
+		if r.KeepRequest != nil {
+			r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
+		}
 	}
 
 	if x.raisesOnlyLimit(plan) {
@@ -114,6 +118,20 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	r.Warn(warning)
 	plan.Notes = append(plan.Notes, x.cluster.Drift.Note(plan.Change))
 	x.addRecommendation(r, plan, obstacle)
+}
+
+// formatPatch returns the patch of a plan below the given comment lines, or "" if there is no patch. A workload that
+// a controller generates gets no patch, because the change belongs in its owner.
+func (x *recommender) formatPatch(plan change.Plan, m owner.Manager, comment string) string {
+	patch := plan.Patch(x.id)
+	if patch == "" || m.Tool == owner.Controller {
+		return ""
+	}
+
+	if m.HasSource() {
+		comment = fmt.Sprintf("# Managed by %s. Make this change in the source, not in the cluster.\n%s", m, comment)
+	}
+	return comment + patch
 }
 
 // raisesOnlyLimit reports whether a plan is known to raise the CPU limit without reserving more CPU.

@@ -148,6 +148,7 @@ func (t Template) resolveWorkload(spec v1alpha1.WorkloadWhisperSpec) podtemplate
 	observed := observedResources(spec.Evidence)
 	if w.Target == nil {
 		w.Target = t.assumeTarget(spec.ContainerName, observed, w.Rollout.Pods())
+		w.Target.Cluster.Placement = w.Placement
 		return w
 	}
 

@@ -33,6 +33,8 @@ type Target struct {
 	// MatchesCluster reports that the container has the rendered resources in the cluster. Values
 	// that are missing from the checkout then do not affect its resources.
 	MatchesCluster bool
+	// Fits reports that the operator has checked that the pods fit on the nodes after this change alone.
+	Fits bool
 }
 
 // setting returns the value that the target asks for.
@@ -147,6 +149,7 @@ type planner struct {
 	*Checkout
 	Options
 	neededLimits map[manifest.ID]resource.Quantity
+	targets      []Target
 	current      *state
 	// byHand reports that the user chose the values of the targets.
 	byHand bool
@@ -204,6 +207,7 @@ func (c *Checkout) newPlanner(targets []Target, options Options) *planner {
 		Checkout:     c,
 		Options:      options,
 		neededLimits: neededLimits,
+		targets:      targets,
 		current:      &state{changes: render.Changes{}, rendering: c.Rendering},
 		byHand:       slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand }),
 		live:         map[manifest.ID]podtemplate.Workload{},

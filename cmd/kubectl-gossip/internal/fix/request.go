@@ -28,6 +28,11 @@ func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) 
 
 	rules := change.NewPlanner(target)
 	plan := rules.CPURequest(request.MilliValue(), change.Options{Exact: true})
+	// A request that the user chose has no alternative, so an unknown fit is only a warning.
+	if !live.Rollout.EndsPodsFirst() || p.byHand || p.isKnownToFit(c, setting{manifest.Requests, request}) {
+		acceptUnknownFit(&plan, live)
+	}
+
 	switch {
 	case plan.Obstacle != "":
 		return nil, errors.New(plan.Obstacle)

@@ -39,7 +39,13 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	}
 
 	plan := p.planLimit(target, limit.MilliValue())
+	if !live.Rollout.EndsPodsFirst() || p.isKnownToFit(c, setting{manifest.Limits, limit}) {
+		acceptUnknownFit(&plan, live)
+	}
+
 	switch {
+	case plan.Misfit != nil && canKeepRequest(target, plan.Value):
+		return safeValues{}, errors.New(plan.Obstacle + " To raise only the limit, add --keep-request. The pod then becomes Burstable.")
 	case plan.Obstacle != "":
 		return safeValues{}, errors.New(plan.Obstacle)
 	case plan.PodLevel():
@@ -140,8 +146,7 @@ func (s *search) driftObstacle() string {
 }
 
 // targetWithConstraints returns a rendered container with the constraints of the cluster. The second result
-// is the cluster's information about the workload. Its field Unknown may be set later, when the target's
-// nodes are read.
+// is the cluster's information about the workload.
 func (p *planner) targetWithConstraints(c *manifest.Container) (change.Target, *podtemplate.Workload) {
 	live, known := p.live[c.ID]
 	if !known && p.Live != nil {
@@ -149,19 +154,7 @@ func (p *planner) targetWithConstraints(c *manifest.Container) (change.Target, *
 		p.live[c.ID] = live
 	}
 
-	target := p.buildChangeTarget(c, live)
-	mustFit := c.Kind == "DaemonSet" && !p.byHand // Its pods can't move to a node with more room.
-	if nodes := target.Cluster.Nodes; nodes != nil && !mustFit {
-		// If the nodes can't be read, add a note instead of refusing the edit. Few users have
-		// permission to list nodes, and a change in Git is reviewed anyway.
-		target.Cluster.Nodes = func() ([]admission.Node, error) {
-			all, err := nodes()
-			live.Unknown = cmp.Or(live.Unknown, err)
-			return all, nil
-		}
-	}
-
-	return target, &live
+	return p.buildChangeTarget(c, live), &live
 }
 
 // withoutUnknownTotal removes the note about the total reserved CPU if the number of pods is unknown.
@@ -216,8 +209,11 @@ func planFirstLimit(target change.Target, before *corev1.PodSpec, millicores int
 	}
 
 	after := target.Cluster.Default(plan.Apply(target.Spec))
-	rejected := cmp.Or(target.Cluster.Admit(before, after, target.Pods), target.Cluster.Schedule(before, after))
-	if rejected != nil {
+	rejected := target.Cluster.Admit(before, after, target.Pods)
+	if rejected == nil {
+		plan.Misfit = target.Cluster.Schedule(before, after, corev1.ResourceCPU)
+	}
+	if rejected := cmp.Or(rejected, plan.Misfit); rejected != nil {
 		plan.Obstacle = rejected.Reason
 	}
 
@@ -234,6 +230,7 @@ func planFirstLimit(target change.Target, before *corev1.PodSpec, millicores int
 func (p *planner) buildChangeTarget(c *manifest.Container, live podtemplate.Workload) change.Target {
 	t := change.Target{Spec: c.Object.PodSpec(), Container: c.Container}
 	t.Pods.Replicas, _ = strconv.ParseInt(yamledit.Text(c.Object.Root, "spec", "replicas"), 10, 64) // 0 if it is absent
+	t.Cluster.Placement = live.Placement
 
 	if running := live.Target; running != nil {
 		t.Observed = running.Observed

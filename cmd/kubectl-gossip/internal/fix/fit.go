@@ -1,0 +1,43 @@
+package fix
+
+import (
+	"cmp"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+)
+
+// isKnownToFit reports whether the operator has checked that the pods fit on the nodes with a container's new
+// value. Few users may read the nodes themselves. The check does not cover changes of several containers in a pod.
+func (p *planner) isKnownToFit(c *manifest.Container, want setting) bool {
+	inSamePod := slices.DeleteFunc(slices.Clone(p.targets), func(t Target) bool { return t.ObjectID != c.ObjectID })
+	if len(inSamePod) != 1 {
+		return false
+	}
+
+	t := inSamePod[0]
+	return t.Fits && t.ID == c.ID && want.value.Cmp(t.setting().value) <= 0
+}
+
+// acceptUnknownFit removes a plan's obstacle if the nodes could not be checked. clusterNotes then warns about that.
+func acceptUnknownFit(plan *change.Plan, live *podtemplate.Workload) {
+	if plan.Misfit == nil || plan.Misfit.Unknown == nil {
+		return
+	}
+
+	live.Unknown = cmp.Or(live.Unknown, plan.Misfit.Unknown)
+	plan.Misfit = nil
+	plan.Obstacle = ""
+}
+
+// canKeepRequest reports whether --keep-request would set a limit.
+func canKeepRequest(target change.Target, millicores int64) bool {
+	rules := change.NewPlanner(target)
+	kept := rules.LimitAsBurstable(corev1.ResourceCPU, millicores)
+
+	return rules.Guaranteed() && kept.Obstacle == "" && !kept.PodLevel()
+}
