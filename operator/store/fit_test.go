@@ -160,6 +160,7 @@ func TestALargerRequestMustBeKnownToFit(t *testing.T) {
 			require.NotNil(t, action)
 			assert.Contains(t, strings.Join(action.Warnings, " "), c.warning)
 			assert.Equal(t, c.warning != "", strings.Contains(s.Headline(), "keep the request at 500m"), action.Warnings)
+			assert.Equal(t, strings.Contains(c.spec, "OnDelete"), strings.Contains(action.Reason, "only after you delete it"))
 			if isCustom {
 				return
 			}

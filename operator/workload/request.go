@@ -9,6 +9,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -117,6 +118,12 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 	}
 	if x.explainManualChange(cheap.Change) == "" {
 		k.Command = cheap.Command(x.id)
+	}
+
+	// If this is the only command, no other text says when the change reaches the pods.
+	pace := x.cluster.Rollout.Describe()
+	if k.Required && k.Command != "" && !rollout.IsOrdinary(pace) && x.cluster.Rollout.Warning() == "" {
+		k.Reason += " " + pace
 	}
 
 	return k
