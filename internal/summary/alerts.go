@@ -49,12 +49,34 @@ func (s *Summary) offerAnnotation() MissingAlert {
 	if workload.IsBatch() { // The annotation has no effect on batch work.
 		return MissingAlert{}
 	}
+	if s.Sensitivity.Covers(s.Container) {
+		return MissingAlert{Text: "The container is annotated as latency-sensitive, but this finding does not reflect that yet."}
+	}
+
+	container := s.Container
+	if s.PodLimit != nil {
+		container = s.PodLimit.Busiest
+	}
 
 	text := "If somebody waits for this, get an alert with:"
 	if !sensitive.HasOwnAnnotation(workload) {
-		text = "If somebody waits for this, get alerts for its whole namespace with:"
+		text = "If somebody waits for this, get alerts for all such containers in its namespace with:"
 	}
-	return MissingAlert{Text: text, Command: sensitive.Command(workload)}
+	return MissingAlert{Text: text, Command: s.Sensitivity.CommandToAdd(workload, container)}
+}
+
+// OfferNarrowing says how to end harm that needs the value "true", in one of several containers. Both results may be empty.
+func (s *Summary) OfferNarrowing() (text, command string) {
+	if !impact.IsSensitive(s.Impact) || !s.Sensitivity.CanNarrow(s.Container) || s.Unverified {
+		return "", ""
+	}
+
+	text = `The annotation "true" covers every container. If nobody waits for ` + s.Container + ", "
+	workload := owner.NewRef(s.Namespace, s.Kind, s.Name)
+	if !sensitive.HasOwnAnnotation(workload) { // A command would also change the namespace's other workloads.
+		return text + "list the other containers of the namespace in its annotation " + sensitive.Annotation + ".", ""
+	}
+	return text + "list only the others:", s.Sensitivity.CommandToExclude(workload, s.Container)
 }
 
 func (s *Summary) isLatencySensitive() bool {

@@ -45,7 +45,7 @@ func TestAnswerSaysIfNoAlertCoversTheContainer(t *testing.T) {
 }
 
 func TestTheAnnotationGoesWhereTheOperatorReadsIt(t *testing.T) {
-	const annotation = " kernel-gossip.dev/latency-sensitive=true"
+	const annotation = " kernel-gossip.dev/latency-sensitive=app"
 
 	for workload, want := range map[string]string{
 		"statefulset/web": "kubectl annotate statefulset web -n shop" + annotation,

@@ -17,6 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/internal/service"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
@@ -114,6 +115,8 @@ type Summary struct {
 	Workload *v1alpha1.WorkloadWhisper `json:"-"`
 	// PodFindings are the findings of the workload's pods, worst first. They include resolved findings.
 	PodFindings []*v1alpha1.KernelWhisper `json:"-"`
+	// Sensitivity is the current state of the annotation. Only the command show reads it from the cluster.
+	Sensitivity sensitive.Setting `json:"-"`
 
 	otherHarm  []*v1alpha1.KernelWhisper // see takeOtherHarm
 	adviceFrom *v1alpha1.KernelWhisper   // the finding with the recommended limit, if Finding is PodsThrottled

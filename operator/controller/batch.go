@@ -5,17 +5,20 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
+	"k8s.io/apimachinery/pkg/util/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 )
 
 // budgetKinds maps each workload kind whose annotation the operator reads to its API version.
@@ -32,7 +35,7 @@ func budgetKinds() map[string]string {
 }
 
 // BatchFilter is a sink that marks a pod's throttling report as resolved if the workload's budget
-// is BudgetOff, and marks the reports about latency-sensitive workloads. It reads annotations on demand,
+// is BudgetOff, and marks the reports about latency-sensitive containers. It reads annotations on demand,
 // because all replicas of the operator accept reports, but only the leader lists workloads.
 type BatchFilter struct {
 	Next intake.Sink
@@ -45,6 +48,9 @@ type BatchFilter struct {
 	mu     sync.Mutex
 	known  map[objectName]knownBudget
 	pruned time.Time
+
+	createCache sync.Once
+	containers  *cache.LRUExpireCache
 }
 
 const (
@@ -68,15 +74,13 @@ type objectName struct{ namespace, kind, name string }
 // policy is what the annotations of one object say. A missing or invalid annotation leaves its field empty.
 type policy struct {
 	budget      string
-	isSensitive *bool
+	sensitivity sensitive.Written
 }
 
 // policyIn ignores invalid annotations, because the leader warns about them.
 func policyIn(annotations map[string]string) (p policy) {
 	p.budget, _ = ParseBudget(annotations[BudgetAnnotation])
-	if isSensitive, err := sensitive.Parse(annotations[sensitive.Annotation]); err == nil {
-		p.isSensitive = &isSensitive
-	}
+	p.sensitivity = sensitive.In(annotations)
 	return p
 }
 
@@ -90,7 +94,7 @@ type knownBudget struct {
 func (f *BatchFilter) Accept(ctx context.Context, s event.Signal) error {
 	if s.Type == event.TypeCPUThrottle && !s.Resolved && s.WorkloadName != "" {
 		s.Resolved = f.isOff(ctx, forEvent, s.Namespace, s.WorkloadKind, s.WorkloadName)
-		s.LatencySensitive = !s.Resolved && f.isSensitive(ctx, forEvent, s.Namespace, s.WorkloadKind, s.WorkloadName)
+		s.LatencySensitive = !s.Resolved && f.isSensitive(ctx, forEvent, owner.NewRef(s.Namespace, s.WorkloadKind, s.WorkloadName), s.ContainerName)
 	}
 	return f.Next.Accept(ctx, s)
 }
@@ -111,24 +115,55 @@ func (f *BatchFilter) isOff(ctx context.Context, reader budgetReader, namespace,
 	return cmp.Or(f.policyOf(ctx, reader, objectName{namespace: namespace}).budget, f.Budget) == BudgetOff
 }
 
-// IsLatencySensitive reports whether somebody waits for a workload, according to its annotation or that of its namespace.
+// IsLatencySensitive reports whether somebody waits for any container of a workload, according to its annotation or
+// that of its namespace. The store narrows that question with sensitivity.ForContainer.
 func (f *BatchFilter) IsLatencySensitive(ctx context.Context, namespace, kind, name string) bool {
-	return f.isSensitive(ctx, forCheck, namespace, kind, name)
+	return f.isSensitive(ctx, forCheck, owner.NewRef(namespace, kind, name), sensitivity.ContainerIn(ctx))
 }
 
-func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, namespace, kind, name string) bool {
-	workload := owner.NewRef(namespace, kind, name)
+func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, workload owner.Ref, container string) bool {
 	if workload.IsBatch() {
 		return false
 	}
 
+	var own sensitive.Written
 	if sensitive.HasOwnAnnotation(workload) {
-		if own := f.policyOf(ctx, reader, objectName{namespace, owner.CanonicalKind(kind), name}).isSensitive; own != nil {
-			return *own
-		}
+		own = f.policyOf(ctx, reader, objectName{workload.Namespace, owner.CanonicalKind(workload.Kind), workload.Name}).sensitivity
 	}
-	return ptr.Deref(f.policyOf(ctx, reader, objectName{namespace: namespace}).isSensitive, false)
+	inherited := f.policyOf(ctx, reader, objectName{namespace: workload.Namespace}).sensitivity.Value
+
+	// The other containers decide about a pod-level limit, and whether the workload's list overrides the namespace.
+	var containers sensitive.Containers
+	if names := slices.Concat(own.Names, inherited.Names); len(names) > 0 && (container == "" || !inherited.IsEmpty()) {
+		containers = f.findContainers(ctx, workload, names)
+	}
+
+	return own.Or(inherited, containers).Covers(container, containers)
 }
+
+// findContainers searches a workload for container names, and caches the result.
+func (f *BatchFilter) findContainers(ctx context.Context, workload owner.Ref, names []string) sensitive.Containers {
+	const maxCached = 1000
+	f.createCache.Do(func() { f.containers = cache.NewLRUExpireCacheWithClock(maxCached, clockFunc(f.Now)) })
+
+	key := containerSearch{workload, strings.Join(names, ",")}
+	if known, ok := f.containers.Get(key); ok {
+		return known.(sensitive.Containers)
+	}
+
+	found := sensitive.ReadWorkload(ctx, f.API, workload, names).Containers
+	f.containers.Add(key, found, budgetCacheTTL)
+	return found
+}
+
+type containerSearch struct {
+	workload owner.Ref
+	names    string
+}
+
+type clockFunc func() time.Time
+
+func (now clockFunc) Now() time.Time { return now() }
 
 // policyOf returns what an object's annotations say. After an error, the last result stays.
 func (f *BatchFilter) policyOf(ctx context.Context, reader budgetReader, o objectName) policy {

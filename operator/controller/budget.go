@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 )
 
 // BudgetOff is the budget of workloads that accept any throttling, such as batch work.
@@ -21,13 +23,11 @@ func ParseBudget(text string) (string, error) {
 // user meant.
 func InterpretBudget(text string) (budget, warning string, err error) {
 	const want = `use "0.1%", "0.5%", "1%", "5%" or "off"`
-	// YAML 1.1 turns an unquoted off into false.
-	word := strings.TrimSpace(text)
-	if strings.EqualFold(word, BudgetOff) || strings.EqualFold(word, "false") {
+	if annotation.IsBudgetOff(text) {
 		return BudgetOff, "", nil
 	}
 
-	digits, isPercent := strings.CutSuffix(word, "%")
+	digits, isPercent := strings.CutSuffix(strings.TrimSpace(text), "%")
 	digits = strings.Replace(strings.TrimSpace(digits), ",", ".", 1)
 	number, err := strconv.ParseFloat(digits, 64)
 	if err != nil || !(number >= 0 && number <= 100) { // The negation also rejects NaN.

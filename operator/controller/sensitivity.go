@@ -8,69 +8,87 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 )
 
-// sensitivity has the latency-sensitive namespaces, and the workloads that differ from their namespace.
-type sensitivity struct {
-	namespaces map[string]bool
-	workloads  map[objectName]bool
+// sensitiveObjects has the namespaces with latency-sensitive containers, and the workloads that differ from their namespace.
+type sensitiveObjects struct {
+	namespaces map[string]sensitive.Value
+	workloads  map[objectName]sensitive.Value
 }
 
-func newSensitivity() sensitivity {
-	return sensitivity{namespaces: map[string]bool{}, workloads: map[objectName]bool{}}
+func newSensitiveObjects() sensitiveObjects {
+	return sensitiveObjects{namespaces: map[string]sensitive.Value{}, workloads: map[objectName]sensitive.Value{}}
 }
 
-func (b *budgets) addNamespaceSensitivity(ctx context.Context, to sensitivity, m *metav1.ObjectMeta) {
-	const byDefault = false
-	if b.sensitivityOf(ctx, referenceTo("v1", "Namespace", m), m, byDefault) {
-		to.namespaces[m.Name] = true
+func (b *budgets) addNamespaceSensitivity(ctx context.Context, to sensitiveObjects, m *metav1.ObjectMeta) {
+	own := sensitive.In(m.Annotations)
+	containers := sensitive.SearchNamespace(ctx, b.api, m.Name, own.Names)
+	for _, mistake := range sensitive.CheckNamespace(m, containers) {
+		b.warn(ctx, referenceTo("v1", "Namespace", m), sensitive.Annotation, mistake)
+	}
+
+	if !own.IsEmpty() {
+		to.namespaces[m.Name] = own.Value
 	}
 }
 
 // addWorkloadSensitivity must be called after all namespaces were added.
-func (b *budgets) addWorkloadSensitivity(ctx context.Context, to sensitivity, object corev1.ObjectReference, m *metav1.ObjectMeta) {
-	if owner.NewRef(m.Namespace, object.Kind, m.Name).IsBatch() {
-		if isRequested, _ := sensitive.Parse(m.Annotations[sensitive.Annotation]); isRequested {
-			b.warn(ctx, object, sensitive.Annotation, "the annotation is ignored on a "+object.Kind+", because the delay of batch work is not measured")
-		}
+func (b *budgets) addWorkloadSensitivity(ctx context.Context, to sensitiveObjects, object corev1.ObjectReference, m *metav1.ObjectMeta, budget string) {
+	if !sensitive.NeedsCheck(m) || isJobOfCronJob(object, m) {
 		return
 	}
 
+	ref := owner.NewRef(m.Namespace, object.Kind, m.Name)
+	var own sensitive.Written
+	if sensitive.HasOwnAnnotation(ref) {
+		own = sensitive.In(m.Annotations)
+	}
+
+	workload := sensitive.ReadWorkload(ctx, b.api, ref, own.Names)
+	for _, mistake := range workload.Check(budget == BudgetOff) {
+		b.warn(ctx, object, sensitive.Annotation, mistake)
+	}
+
 	inherited := to.namespaces[m.Namespace]
-	if own := b.sensitivityOf(ctx, object, m, inherited); own != inherited {
-		to.workloads[objectName{m.Namespace, object.Kind, m.Name}] = own
+	if applied := own.Or(inherited, workload.Containers); !applied.Equal(inherited) {
+		to.workloads[objectName{m.Namespace, object.Kind, m.Name}] = applied
 	}
 }
 
-// sensitivityOf is like budgetOf.
-func (b *budgets) sensitivityOf(ctx context.Context, object corev1.ObjectReference, m *metav1.ObjectMeta, fallback bool) bool {
-	text, ok := m.Annotations[sensitive.Annotation]
-	if !ok {
-		b.warn(ctx, object, sensitive.Annotation, b.findMisplaced(ctx, sensitivityAnnotation(), object, m))
-		return fallback
-	}
-
-	isSensitive, err := sensitive.Parse(text)
-	if err != nil {
-		b.warn(ctx, object, sensitive.Annotation, "the annotation is ignored because "+err.Error())
-		return fallback
-	}
-
-	return isSensitive
+// isJobOfCronJob reports whether an object only repeats a template that is checked in its owner.
+func isJobOfCronJob(object corev1.ObjectReference, m *metav1.ObjectMeta) bool {
+	parent := metav1.GetControllerOfNoCopy(m)
+	return object.Kind == "Job" && parent != nil && parent.Kind == "CronJob"
 }
 
 // exportSensitivity replaces all series about latency sensitivity.
-func (b *budgets) exportSensitivity(found sensitivity) {
+func (b *budgets) exportSensitivity(found sensitiveObjects) {
+	names := sensitivity.GaugesOf(b.Metrics)
+
 	b.Metrics.SensitiveNamespaces.Reset()
-	for name := range found.namespaces {
-		b.Metrics.SensitiveNamespaces.WithLabelValues(name).Set(1)
+	names.OfNamespaces.Reset()
+	for namespace, value := range found.namespaces {
+		if value.All {
+			b.Metrics.SensitiveNamespaces.WithLabelValues(namespace).Set(1)
+		}
+		for _, container := range value.Names {
+			names.OfNamespaces.WithLabelValues(namespace, container).Set(1)
+		}
 	}
 
 	b.Metrics.SensitiveWorkloads.Reset()
-	for w, isSensitive := range found.workloads {
-		series := b.Metrics.SensitiveWorkloads.WithLabelValues(w.namespace, w.name, w.kind) // A new series is 0.
-		if isSensitive {
-			series.Set(1)
+	names.OfWorkloads.Reset()
+	for w, value := range found.workloads {
+		_, overridesNamespace := found.namespaces[w.namespace]
+		switch {
+		case value.All:
+			b.Metrics.SensitiveWorkloads.WithLabelValues(w.namespace, w.name, w.kind).Set(1)
+		case overridesNamespace:
+			b.Metrics.SensitiveWorkloads.WithLabelValues(w.namespace, w.name, w.kind).Set(0)
+		}
+		for _, container := range value.Names {
+			names.OfWorkloads.WithLabelValues(w.namespace, w.name, w.kind, container).Set(1)
 		}
 	}
 }

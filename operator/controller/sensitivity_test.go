@@ -1,11 +1,14 @@
 package controller
 
 import (
+	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/testutil"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
@@ -19,6 +22,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 	"github.com/kernel-gossip/kernel-gossip/operator/notify"
 )
 
@@ -30,24 +34,58 @@ func withSensitivity(namespace, name, value string) metav1.ObjectMeta {
 	return m
 }
 
+// listSensitivitySeries returns each series as its level, its container if it has one, and its value.
+func listSensitivitySeries(t *testing.T, registry prometheus.Gatherer) (all []string) {
+	families, err := registry.Gather()
+	require.NoError(t, err)
+
+	for _, family := range families {
+		level, isAboutSensitivity := strings.CutSuffix(strings.TrimPrefix(family.GetName(), "kernel_gossip_operator_"), "_latency_sensitive")
+		if !isAboutSensitivity {
+			continue
+		}
+		for _, m := range family.GetMetric() {
+			name := level
+			if first := m.GetLabel()[0]; first.GetName() == "container" {
+				name += "/" + first.GetValue()
+			}
+			all = append(all, fmt.Sprint(name, "=", m.GetGauge().GetValue()))
+		}
+	}
+	return all
+}
+
 // Events and the rules must get the same answer.
 func TestLatencySensitivityOfAWorkload(t *testing.T) {
+	const wholePod = ""
+	everything := []string{"app", "logs", wholePod}
+
 	for name, c := range map[string]struct {
 		workload, namespace string
-		want                bool
-		workloadSeries      int
+		covered, series     []string
 	}{
-		"no annotation":               {},
-		"on the workload":             {workload: "true", want: true, workloadSeries: 1},
-		"on the namespace":            {namespace: "True", want: true},
-		"on both":                     {workload: "true", namespace: "true", want: true},
-		"the workload opts out":       {workload: "false", namespace: "true", workloadSeries: 1},
-		"an invalid value is ignored": {workload: "very", namespace: "true", want: true},
+		"no annotation":                {},
+		"on the workload":              {"true", "", everything, []string{"workload=1"}},
+		"on the namespace":             {"", "True", everything, []string{"namespace=1"}},
+		"on both":                      {"true", "true", everything, []string{"namespace=1"}},
+		"the workload opts out":        {"false", "true", nil, []string{"namespace=1", "workload=0"}},
+		"an invalid value is ignored":  {"Very", "true", everything, []string{"namespace=1"}},
+		"a list without a match":       {"yes", "true", everything, []string{"namespace=1"}},
+		"only a list without a match":  {"yes", "", nil, nil},
+		"a name":                       {"app", "", []string{"app", wholePod}, []string{"workload_container/app=1"}},
+		"a name narrows the namespace": {"app", "true", []string{"app", wholePod}, []string{"namespace=1", "workload=0", "workload_container/app=1"}},
+		"a name on the namespace":      {"", "app", []string{"app", wholePod}, []string{"namespace_container/app=1"}},
+		"a name of another workload":   {"", "db", nil, []string{"namespace_container/db=1"}},
+		"true overrides names":         {"true", "app", everything, []string{"namespace_container/app=1", "workload=1"}},
+		"false overrides names":        {"false", "app", nil, []string{"namespace_container/app=1", "workload=0"}},
+		"names override names":         {"logs", "app", []string{"logs", wholePod}, []string{"namespace_container/app=1", "workload=0", "workload_container/logs=1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			web := &appsv1.Deployment{ObjectMeta: withSensitivity("shop", "web", c.workload)}
+			web.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app"}, {Name: "logs"}}
 			objects := []client.Object{
+				web,
 				&corev1.Namespace{ObjectMeta: withSensitivity("", "shop", c.namespace)},
-				&appsv1.Deployment{ObjectMeta: withSensitivity("shop", "web", c.workload)},
 				&batchv1.CronJob{ObjectMeta: withSensitivity("shop", "web", c.workload)},
 			}
 			byName := func(o client.Object) []string { return []string{o.GetName()} }
@@ -55,35 +93,44 @@ func TestLatencySensitivityOfAWorkload(t *testing.T) {
 
 			next := &lastSignal{}
 			f := &BatchFilter{Next: next, API: api, Logger: slog.New(slog.DiscardHandler), Now: time.Now}
-			head := event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", WorkloadKind: "Deployment", WorkloadName: "web"}
-			require.NoError(t, f.Accept(t.Context(), event.Signal{Head: head}))
-			assert.Equal(t, c.want, next.LatencySensitive)
-			assert.Equal(t, c.want, f.IsLatencySensitive(t.Context(), "shop", "deployment", "web"))
-			assert.Equal(t, c.namespace != "", f.IsLatencySensitive(t.Context(), "shop", "Pod", "web"))
-			assert.False(t, f.IsLatencySensitive(t.Context(), "shop", "CronJob", "web"))
+			for _, container := range everything {
+				head := event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: container}
+				require.NoError(t, f.Accept(t.Context(), event.Signal{Head: head}))
+
+				ctx := sensitivity.ForContainer(t.Context(), container)
+				isInherited := c.namespace == container || strings.EqualFold(c.namespace, "true")
+				assert.Equal(t, slices.Contains(c.covered, container), next.LatencySensitive, container)
+				assert.Equal(t, next.LatencySensitive, f.IsLatencySensitive(ctx, "shop", "deployment", "web"), container)
+				assert.False(t, f.IsLatencySensitive(ctx, "shop", "CronJob", "web"))
+				if container != wholePod {
+					assert.Equal(t, isInherited, f.IsLatencySensitive(ctx, "shop", "Pod", "web"), container)
+				}
+			}
 
 			b := newBed(t, interceptor.Funcs{})
 			require.NoError(t, newBudgets(b.Options, api).read(t.Context()))
-			require.Equal(t, c.workloadSeries, testutil.CollectAndCount(b.Metrics.SensitiveWorkloads))
-			assert.Equal(t, c.namespace != "", testutil.CollectAndCount(b.Metrics.SensitiveNamespaces) == 1)
-			if c.workloadSeries > 0 {
-				assert.Equal(t, c.want, testutil.ToFloat64(b.Metrics.SensitiveWorkloads) == 1)
-			}
+			assert.ElementsMatch(t, c.series, listSensitivitySeries(t, b.registry))
 		})
 	}
 }
 
 func TestAnIgnoredSensitivityIsReported(t *testing.T) {
 	deployment := func(annotations, labels map[string]string) client.Object {
-		return &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Annotations: annotations, Labels: labels}}
+		d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Annotations: annotations, Labels: labels}}
+		d.Spec.Template.Spec.Containers = []corev1.Container{{Name: "app"}}
+		return d
 	}
 
 	for want, object := range map[string]client.Object{
-		`"yes" is neither "true" nor "false"`: deployment(map[string]string{sensitive.Annotation: "yes"}, nil),
-		"check its spelling":                  deployment(map[string]string{"kernel-gossip.io/latency-sensitive": "true"}, nil),
-		"a label is ignored":                  deployment(nil, map[string]string{sensitive.Annotation: "true"}),
-		"ignored on a Job":                    &batchv1.Job{ObjectMeta: withSensitivity("shop", "backup", "true")},
-		"":                                    deployment(nil, map[string]string{"example.com/latency-sensitive": "true"}),
+		`no container "yes", only app`: deployment(map[string]string{sensitive.Annotation: "yes"}, nil),
+		"a part of the annotation":     deployment(map[string]string{sensitive.Annotation: "app,wroker"}, nil),
+		`budget is "off"`:              deployment(map[string]string{sensitive.Annotation: "app", BudgetAnnotation: "off"}, nil),
+		"ignored on a CronJob":         &batchv1.CronJob{ObjectMeta: withSensitivity("shop", "backup", "app")},
+		"namespace has no container":   &corev1.Namespace{ObjectMeta: withSensitivity("", "shop", "yes")},
+		"check its spelling":           deployment(map[string]string{"kernel-gossip.io/latency-sensitive": "true"}, nil),
+		"a label is ignored":           deployment(nil, map[string]string{sensitive.Annotation: "true"}),
+		"ignored on a Job":             &batchv1.Job{ObjectMeta: withSensitivity("shop", "backup", "true")},
+		"":                             deployment(nil, map[string]string{"example.com/latency-sensitive": "true"}),
 	} {
 		b := newBed(t, interceptor.Funcs{}, object)
 		recorded := events.NewFakeRecorder(10)

@@ -13,12 +13,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 )
 
 const (
 	// BudgetAnnotation sets the share of throttled periods that a workload accepts, such as "0.1%"
 	// or "off". The annotation can be on the workload or on its namespace.
-	BudgetAnnotation = "kernel-gossip.dev/throttle-budget"
+	BudgetAnnotation = annotation.BudgetName
 	// rulesDefaultBudget is the budget that the recording rules assume by default.
 	rulesDefaultBudget = "0.01"
 
@@ -52,7 +54,7 @@ type annotated struct {
 func (b *budgets) Start(ctx context.Context) error {
 	defer b.Metrics.Budgets.Reset()
 	defer b.Metrics.NamespaceBudgets.Reset()
-	defer b.exportSensitivity(sensitivity{})
+	defer b.exportSensitivity(sensitiveObjects{})
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := b.read(ctx); err != nil && ctx.Err() == nil {
 			b.Logger.WarnContext(ctx, "Failed to read throttle budgets; keeping the previous budgets", "err", err)
@@ -67,7 +69,7 @@ func (b *budgets) budgetOf(ctx context.Context, version, kind string, m *metav1.
 	object := referenceTo(version, kind, m)
 	text, ok := m.Annotations[BudgetAnnotation]
 	if !ok {
-		b.warn(ctx, object, BudgetAnnotation, b.findMisplaced(ctx, budgetAnnotation(), object, m))
+		b.warn(ctx, object, BudgetAnnotation, b.findMisplacedBudget(ctx, object, m))
 		return fallback
 	}
 
@@ -104,7 +106,7 @@ func (b *budgets) read(ctx context.Context) error {
 	maps.DeleteFunc(b.warned, func(_ annotated, at time.Time) bool { return time.Since(at) >= warningRepeatInterval })
 
 	namespaces := map[string]string{}
-	found := newSensitivity()
+	found := newSensitiveObjects()
 	err := b.forEachObject(ctx, "v1", "Namespace", func(m *metav1.ObjectMeta) {
 		namespaces[m.Name] = b.budgetOf(ctx, "v1", "Namespace", m, b.Budget)
 		b.addNamespaceSensitivity(ctx, found, m)
@@ -125,14 +127,14 @@ func (b *budgets) read(ctx context.Context) error {
 
 // readWorkloads returns the budgets of the workloads that need their own series. The argument
 // namespaces maps each namespace to its budget. It also adds the workloads to found.
-func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string, found sensitivity) ([]workloadBudget, error) {
+func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string, found sensitiveObjects) ([]workloadBudget, error) {
 	var all []workloadBudget
 	for kind, version := range budgetKinds() {
 		err := b.forEachObject(ctx, version, kind, func(m *metav1.ObjectMeta) {
-			b.addWorkloadSensitivity(ctx, found, referenceTo(version, kind, m), m)
-
 			inherited := cmp.Or(namespaces[m.Namespace], rulesDefaultBudget)
 			budget := b.budgetOf(ctx, version, kind, m, inherited)
+			b.addWorkloadSensitivity(ctx, found, referenceTo(version, kind, m), m, budget)
+
 			// An inherited budget also gets a series, because the rules of earlier releases don't read the
 			// namespace's series. Jobs are exempt, because there are too many.
 			repeatsNamespace := budget != rulesDefaultBudget && kind != "Job"

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
 
@@ -37,7 +38,10 @@ type Metrics struct {
 	SensitiveWorkloads *prometheus.GaugeVec
 	// SensitiveNamespaces has the latency-sensitive namespaces.
 	SensitiveNamespaces *prometheus.GaugeVec
+	sensitiveContainers
 }
+
+type sensitiveContainers = sensitivity.Holder
 
 // NewMetrics registers the metrics.
 func NewMetrics(r prometheus.Registerer) *Metrics {
@@ -83,14 +87,24 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		}, []string{"namespace", "budget"}),
 		SensitiveWorkloads: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: metricPrefix + "workload_latency_sensitive",
-			Help: "1 for each workload that is annotated as latency-sensitive, and 0 for each workload that opts out. A workload that agrees with its " +
+			Help: "1 for each workload whose annotation latency-sensitive is true, and 0 if another value overrides its namespace. A workload that agrees with its " +
 				"namespace has no series. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace", "workload", "workload_kind"}),
 		SensitiveNamespaces: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: metricPrefix + "namespace_latency_sensitive",
-			Help: "1 for each namespace that is annotated as latency-sensitive. It applies to all pods whose workload has no series in " +
+			Help: "1 for each namespace whose annotation latency-sensitive is true. It applies to all pods whose workload has no series in " +
 				"workload_latency_sensitive, except for Jobs. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace"}),
+		sensitiveContainers: sensitivity.Hold(sensitivity.Gauges{
+			OfWorkloads: factory.NewGaugeVec(prometheus.GaugeOpts{
+				Name: metricPrefix + "workload_container_latency_sensitive",
+				Help: "Like workload_latency_sensitive, but 1 for each listed container.",
+			}, []string{"namespace", "workload", "workload_kind", "container"}),
+			OfNamespaces: factory.NewGaugeVec(prometheus.GaugeOpts{
+				Name: metricPrefix + "namespace_container_latency_sensitive",
+				Help: "Like namespace_latency_sensitive, but 1 for each listed container.",
+			}, []string{"namespace", "container"}),
+		}),
 	}
 
 	r.MustRegister(m.Active)

@@ -17,6 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 )
 
 // clusterWithReplicas has a Deployment whose pods have a limit of 500m.
@@ -131,7 +132,9 @@ func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
 	for name, staysAnnotated := range map[string]bool{"the load ends": true, "the annotation is removed": false} {
 		b := clusterWithReplicas(t, 1)
 		isAnnotated := true
-		b.cluster.UseLatencySensitivity(func(context.Context, string, string, string) bool { return isAnnotated })
+		b.cluster.UseLatencySensitivity(func(ctx context.Context, _, _, _ string) bool {
+			return isAnnotated && sensitivity.ContainerIn(ctx) == "app"
+		})
 
 		webhook := throttledReplica(0, 70, 0.07)
 		webhook.CPU.RareRequestDelaySeconds = new(1.1)

@@ -90,6 +90,77 @@ func TestWhoInheritsTheAnnotationOfANamespace(t *testing.T) {
 	assert.ElementsMatch(t, []string{"inherits", "bare"}, slices.Collect(maps.Keys(got)))
 }
 
+func (s *simulation) nameContainer(workload, container string) {
+	s.set("operator_workload_container_latency_sensitive", 1, "namespace", "shop", "workload", workload, "workload_kind", "Deployment", "container", container)
+}
+
+func TestOnlyNamedContainersAreHarmed(t *testing.T) {
+	const end = 20 * minute
+	// Prometheus adds this label to the series that have none.
+	setWhole := func(s *simulation, level string, v float64, pairs ...string) {
+		s.set("operator_"+level+"_latency_sensitive", v, append(pairs, "namespace", "shop", "container", "operator")...)
+	}
+
+	for name, c := range map[string]struct {
+		annotateNamespace func(*simulation)
+		inherited         []string
+	}{
+		"no annotation": {func(*simulation) {}, nil},
+		"true":          {func(s *simulation) { setWhole(s, "namespace", 1) }, []string{"inherits/app", "inherits/logs"}},
+		"a name": {
+			func(s *simulation) {
+				s.set("operator_namespace_container_latency_sensitive", 1, "namespace", "shop", "container", "app")
+			},
+			[]string{"inherits/app"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := playRecommendedRules(t, end, func(s *simulation) {
+				c.annotateNamespace(s)
+				for workload, v := range map[string]float64{"all": 1, "none": 0, "fixed": 0, "waiting": 0, "sidecar": 0} {
+					setWhole(s, "workload", v, "workload", workload, "workload_kind", "Deployment")
+				}
+				s.nameContainer("fixed", "app")
+				s.nameContainer("waiting", "app")
+				s.nameContainer("sidecar", "logs")
+
+				for _, workload := range []string{"inherits", "all", "none", "fixed", "waiting", "sidecar"} {
+					load := lateConsumer()
+					if workload == "fixed" {
+						load = nil
+					}
+					s.scrapeWith(replica{kind: "Deployment", workload: workload, pod: workload}, load)
+					s.scrapeWith(replica{kind: "Deployment", workload: workload, pod: workload, container: "logs"}, slowWebhook())
+				}
+			})
+
+			var harmed []string
+			workloads := map[string]bool{}
+			for _, sample := range s.query(`workload:kernel_gossip_impact:max{harm="now"}`, end) {
+				harmed = append(harmed, sample.Metric.Get("workload")+"/"+sample.Metric.Get("container"))
+				workloads[sample.Metric.Get("workload")] = true
+			}
+			assert.ElementsMatch(t, append(c.inherited, "all/app", "all/logs", "waiting/app", "sidecar/logs"), harmed)
+			assert.ElementsMatch(t, slices.Collect(maps.Keys(workloads)), slices.Collect(maps.Keys(s.describeHarmed())))
+		})
+	}
+}
+
+func TestANameCoversThePodLevelLimit(t *testing.T) {
+	got := playRecommendedRules(t, 20*minute, func(s *simulation) {
+		for workload, name := range map[string]string{"named": "app", "mistaken": "db"} {
+			s.nameContainer(workload, name)
+			s.scrapeWith(replica{kind: "Deployment", workload: workload, pod: workload}, gauges{"cpu_limit_inherited": 1})
+
+			pod := []string{"namespace", "shop", "pod", workload, "instance", "node-" + workload}
+			s.set("container_info", 1, append(pod, "workload", workload, "workload_kind", "Deployment")...)
+			s.set("cpu_throttle_queue_seconds", 0.6, pod...)
+		}
+	}).describeHarmed()
+
+	assert.ElementsMatch(t, []string{"named"}, slices.Collect(maps.Keys(got)))
+}
+
 func TestTheAlertOfAnAnnotatedWorkloadEndsLikeAServers(t *testing.T) {
 	const fix = 25 * minute
 	loads := map[string]gauges{"webhook": slowWebhook(), "consumer": lateConsumer()}
@@ -169,22 +240,39 @@ func TestThePollerFindsTheHarmToAnAnnotatedWebhook(t *testing.T) {
 	}
 	ofPod := func(name string) string { return fmt.Sprintf(`pod=%q,container="app",instance="node-1"`, name) }
 
-	for isSensitive, want := range map[float64]struct{ pod, impact, severity string }{
-		1: {"web-0", "rare requests +1.1s", "critical"},
-		0: {"web-1", "rare requests +2.0s", "info"},
+	const web = `workload="web",workload_kind="Deployment"`
+	type answer struct{ pod, impact, severity string }
+	harmed := answer{"web-0", "rare requests +1.1s", "critical"}
+	calm := answer{"web-1", "rare requests +2.0s", "info"}
+	whole := func(v float64) string {
+		return gauge("operator_workload_latency_sensitive", web+`,container="operator"`, v)
+	}
+	named := func(name string) string {
+		return gauge("operator_workload_container_latency_sensitive", web+`,container="`+name+`"`, 1)
+	}
+	inherited := func(name string) string {
+		return gauge("operator_namespace_container_latency_sensitive", `container="`+name+`"`, 1)
+	}
+
+	for annotations, want := range map[string]answer{
+		whole(1):                     harmed,
+		whole(0):                     calm,
+		named("app") + named("logs"): harmed,
+		inherited("app"):             harmed,
+		inherited("logs"):            calm,
+		inherited("app") + whole(0) + named("logs"): calm,
+		inherited("logs") + whole(0) + named("app"): harmed,
 	} {
 		s := story{noRules: true, poll: 4 * minute, end: 12 * minute}
 		s.run("web-0", 0, forever, always(replicaUsing(0.1, 0.85)))
 		s.run("web-1", 0, forever, always(replicaUsing(0.1, 0.95)))
-		s.more = gauge("operator_workload_latency_sensitive", `workload="web",workload_kind="Deployment"`, isSensitive) +
+		s.more = annotations +
 			gauge("requests_rare_delay_seconds", ofPod("web-0"), 1.1) +
 			gauge("requests_rare_delay_seconds", ofPod("web-1"), 2) +
 			gauge("requests_rare_delay_harmless", ofPod("web-1"), 1)
 
 		w := s.play(t)[12].whisper
 		require.NotNil(t, w)
-		assert.Equal(t, want.pod, w.Spec.Evidence.WorstPod)
-		assert.Equal(t, want.impact, w.Status.Columns.Impact)
-		assert.EqualValues(t, want.severity, w.Spec.Severity)
+		assert.Equal(t, want, answer{w.Spec.Evidence.WorstPod, w.Status.Columns.Impact, string(w.Spec.Severity)}, annotations)
 	}
 }

@@ -1,6 +1,7 @@
 package rules_test
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"math"
@@ -163,13 +164,14 @@ const (
 // replica is a pod with one container, and what has happened to it since the last scrape.
 type replica struct {
 	kind, workload, pod string
+	container           string // The default is app.
 	serves              bool
 	harms               []harm
 }
 
 // labels returns the labels of the container, followed by more labels. Each pod is on another node.
 func (r replica) labels(more ...string) []string {
-	return append([]string{"namespace", "shop", "pod", r.pod, "container", "app", "instance", "node-" + r.pod}, more...)
+	return append([]string{"namespace", "shop", "pod", r.pod, "container", cmp.Or(r.container, "app"), "instance", "node-" + r.pod}, more...)
 }
 
 // scrape adds the series of a replica to the next scrape.

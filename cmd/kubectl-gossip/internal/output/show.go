@@ -103,6 +103,10 @@ func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	if missing := a.MissingAlert; missing.Command != "" {
 		all = append(all, fact{label: "Alert", lines: []string{missing.Text}, command: missing.Command})
 	}
+	if text, command := w.OfferNarrowing(); text != "" {
+		all = append(all, fact{label: "Alert", lines: []string{text}, command: command})
+	}
+	all = append(all, fact{label: "Mistake", lines: w.Sensitivity.Mistakes})
 
 	all = append(all, fact{label: "Also", lines: slices.Concat(a.Also, w.OtherFindings)})
 	all = append(all, limitFacts(w, a)...)

@@ -29,6 +29,10 @@ func (p Plugin) Show(ctx context.Context, t source.Target) error {
 	if err != nil {
 		return err
 	}
+
+	if !p.Printer.Structured() {
+		p.AddSensitivity(ctx, w)
+	}
 	return p.Printer.Show(w)
 }
 

@@ -95,13 +95,37 @@ spec:
       record: container:kernel_gossip_cpu_throttle_budget_off:info
     - expr: |
         group by (cluster, namespace, pod, container, workload, workload_kind) (
-          kernel_gossip_container_info{exported_container="",exported_pod=""}
-            and on (cluster, namespace, workload, workload_kind)
-          kernel_gossip_operator_workload_latency_sensitive == 1
+          label_replace(label_join(
+            kernel_gossip_container_info{exported_container="",exported_pod=""}
+              * on (cluster, namespace, workload, workload_kind) group_left (entry)
+            (
+              group by (cluster, namespace, workload, workload_kind, entry) (label_replace(kernel_gossip_operator_workload_latency_sensitive == 1, "entry", "*", "", ""))
+                or on (cluster, namespace, workload, workload_kind)
+              group by (cluster, namespace, workload, workload_kind) (kernel_gossip_operator_workload_container_latency_sensitive)
+            )
+          , "entry", "", "entry", "container"), "entry", "*", "entry", "[*].*")
+            and on (cluster, namespace, workload, workload_kind, entry)
+          (
+            group by (cluster, namespace, workload, workload_kind, entry) (label_replace(kernel_gossip_operator_workload_latency_sensitive == 1, "entry", "*", "", ""))
+              or
+            group by (cluster, namespace, workload, workload_kind, entry) (label_replace(kernel_gossip_operator_workload_container_latency_sensitive, "entry", "$1", "container", "(.+)"))
+          )
             or
-          kernel_gossip_container_info{workload_kind!~"|CronJob|EphemeralRunner|Job|TaskRun|Workflow",exported_container="",exported_pod=""}
-            and on (cluster, namespace)
-          kernel_gossip_operator_namespace_latency_sensitive
+          label_replace(label_join(
+            kernel_gossip_container_info{workload_kind!~"|CronJob|EphemeralRunner|Job|TaskRun|Workflow",exported_container="",exported_pod=""}
+              * on (cluster, namespace) group_left (entry)
+            (
+              group by (cluster, namespace, entry) (label_replace(kernel_gossip_operator_namespace_latency_sensitive, "entry", "*", "", ""))
+                or on (cluster, namespace)
+              group by (cluster, namespace) (kernel_gossip_operator_namespace_container_latency_sensitive)
+            )
+          , "entry", "", "entry", "container"), "entry", "*", "entry", "[*].*")
+            and on (cluster, namespace, entry)
+          (
+            group by (cluster, namespace, entry) (label_replace(kernel_gossip_operator_namespace_latency_sensitive, "entry", "*", "", ""))
+              or
+            group by (cluster, namespace, entry) (label_replace(kernel_gossip_operator_namespace_container_latency_sensitive, "entry", "$1", "container", "(.+)"))
+          )
             unless on (cluster, namespace, workload, workload_kind)
           kernel_gossip_operator_workload_latency_sensitive
         )
