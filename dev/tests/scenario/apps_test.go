@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 )
 
 const (
@@ -138,6 +139,8 @@ func (a app) labels() map[string]string { return map[string]string{"app": a.Name
 func (a app) ref() string { return strings.ToLower(cmp.Or(a.Kind, "Deployment")) + "/" + a.Name }
 
 func (a app) limitedContainer() string { return cmp.Or(a.Limited, "app") }
+
+func (a app) isLatencySensitive() bool { return a.Annotations[sensitive.Annotation] == "true" }
 
 func (a app) replicas() int32 { return cmp.Or(a.Replicas, 1) }
 

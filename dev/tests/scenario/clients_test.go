@@ -76,14 +76,14 @@ func (r responses) slowest() (mean float64) {
 }
 
 // gainOver returns how much faster the slowest 1% of later requests were. If there are too few for that, it compares the medians.
-func (r responses) gainOver(later responses) (seconds float64) {
+func (r responses) gainOver(later responses) (seconds float64, isKnown bool) {
 	switch {
 	case len(r.seconds) == 0, len(later.seconds) == 0:
-		return 0
+		return 0, false
 	case len(later.seconds) < 100:
-		return r.median() - later.median()
+		return r.median() - later.median(), true
 	}
-	return r.slowest() - later.slowest()
+	return r.slowest() - later.slowest(), true
 }
 
 func (r responses) String() string {

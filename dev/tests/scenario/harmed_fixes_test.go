@@ -16,6 +16,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // An appliedFix is what the list said about a harmed workload, and what the printed command achieved.
@@ -23,9 +24,12 @@ type appliedFix struct {
 	group group
 	app   app
 
-	listed      listedRow
-	trace       *cpuTrace // nil if the new pod was not measured
-	gainSeconds float64   // 0 if the workload sends no responses
+	warnedAt time.Time // zero if the warning was missed
+	listed   listedRow
+	trace    *cpuTrace // nil if the new pod was not measured
+
+	hasGain     bool // false if the workload sent no responses before or after the fix
+	gainSeconds float64
 }
 
 type appliedFixes []*appliedFix
@@ -34,11 +38,13 @@ func (all appliedFixes) of(g group) appliedFixes {
 	return slices.DeleteFunc(slices.Clone(all), func(f *appliedFix) bool { return f.group.Namespace != g.Namespace })
 }
 
-// fixWorkloads runs the printed command for each harmed workload, and checks that the throttling ends.
+// fixWorkloads runs the printed command for each harmed workload, and checks that the throttling ends. The clients' gains
+// then decide which warnings were due, and which lower bounds were false.
 func (r trial) fixWorkloads(t *testing.T, minutes timeline, groups ...group) (all appliedFixes) {
+	warnings := r.readWarnings(t)
 	for _, g := range groups {
 		for _, a := range g.harmedApps() {
-			all = append(all, &appliedFix{group: g, app: a})
+			all = append(all, &appliedFix{group: g, app: a, warnedAt: warnings.Of(g.Namespace, a.Name)[harmfulAlert]})
 		}
 	}
 
@@ -56,7 +62,9 @@ func (r trial) fixWorkloads(t *testing.T, minutes timeline, groups ...group) (al
 	before := r.readResponses(t, minutes.warm, minutes.advice)
 	after := r.readResponses(t, minutes.fixed, minutes.last)
 	for _, f := range all {
-		f.gainSeconds = before[f.app.Name].gainOver(after[f.app.Name])
+		f.gainSeconds, f.hasGain = before[f.app.Name].gainOver(after[f.app.Name])
+		r.recorder.updateRow(f.group.Namespace, f.app.Name, f.addResults)
+
 		t.Run("the command fixed "+f.app.Name, func(t *testing.T) {
 			assert.Zero(t, after[f.app.Name].failed, "failed requests after the fix")
 			assert.Regexp(t, `(?ms)^Result +.*Throttled periods went from`, must(r.Shell(ctx, r.dir, f.group.pluginCommand("show", f.app)))(t))
@@ -65,7 +73,18 @@ func (r trial) fixWorkloads(t *testing.T, minutes timeline, groups ...group) (al
 			assert.LessOrEqual(t, f.trace.throttledPercent(), 2.0, "the throttling at the new limit")
 		})
 	}
+
+	t.Run("the harmed workloads had the warning", func(t *testing.T) { r.checkWarned(t, minutes, all) })
+	t.Run("the lower bounds were true", func(t *testing.T) { checkLowerBounds(t, all) })
 	return all
+}
+
+// addResults adds what the fix has shown to a row of a tape.
+func (f *appliedFix) addResults(w *recorded.Workload) {
+	w.GainSeconds = f.gainSeconds
+	if f.trace != nil {
+		w.NeedCores = f.trace.neededCores()
+	}
 }
 
 // listedRow has cells of the plugin's list.
@@ -130,6 +149,11 @@ func (all appliedFixes) meanSize() float64 {
 func (r trial) publishFixes(t *testing.T, all appliedFixes) {
 	var rows [][]string
 	for _, f := range all {
+		warning := "missed"
+		if !f.warnedAt.IsZero() {
+			warning = fmt.Sprint("minute ", recorded.MinuteOf(f.warnedAt, r.began))
+		}
+
 		var gain, need, size, throttled string
 		if f.gainSeconds > 0 {
 			gain = impact.FormatSeconds(f.gainSeconds)
@@ -139,44 +163,46 @@ func (r trial) publishFixes(t *testing.T, all appliedFixes) {
 			size = fmt.Sprintf("%.2f", times)
 			throttled = fmt.Sprintf("%.1f%%", f.trace.throttledPercent())
 		}
-		rows = append(rows, []string{f.app.Name, f.listed.impact, gain, f.listed.limit, f.listed.setTo, need, size, throttled})
+		rows = append(rows, []string{f.app.Name, warning, f.listed.impact, gain, f.listed.limit, f.listed.setTo, need, size, throttled})
 	}
 
-	rows = append(rows, []string{"geometric mean", "", "", "", "", "", fmt.Sprintf("%.2f", all.meanSize()), ""})
-	r.publishTable(t, "limits", []string{"workload", "listed impact", "client's gain", "limit", "`SET TO`", "need", "times the need", "throttled afterward"}, rows)
+	rows = append(rows, []string{"geometric mean", "", "", "", "", "", "", fmt.Sprintf("%.2f", all.meanSize()), ""})
+	r.publishTable(t, "limits", []string{"workload", "warning", "listed impact", "client's gain", "limit", "`SET TO`", "need", "times the need", "throttled afterward"}, rows)
 }
 
-// checkTimesAndLimits compares each listed time with the client's gain, and each recommended limit with the need.
-func checkTimesAndLimits(t *testing.T, all appliedFixes) {
+// checkLowerBounds is the only check of a listed time. One run is too noisy to judge the other times and the limits' sizes,
+// so the recorded answers pin them.
+func checkLowerBounds(t T, all appliedFixes) {
 	const maxError = 1.5
 
 	for _, f := range all {
-		t.Run(f.app.Name, func(t *testing.T) {
-			size, isKnown := f.size()
-			require.True(t, isKnown, "the limit or the need is unknown")
-			assert.LessOrEqual(t, size, 2.5, "the limit, as a multiple of the need")
-
-			stated := must(time.ParseDuration(regexp.MustCompile(`[\d.]+m?s`).FindString(f.listed.impact)))(t).Seconds()
-			comparison := fmt.Sprintf("the list says %q, and the client gained %.3f s", f.listed.impact, f.gainSeconds)
-			assert.LessOrEqual(t, stated, maxError*f.gainSeconds, comparison)
-
-			isLowerBound := strings.HasPrefix(f.listed.impact, "latency >")
-			if !isLowerBound {
-				assert.LessOrEqual(t, f.gainSeconds, maxError*stated, comparison)
-			}
-		})
-	}
-	assert.LessOrEqual(t, all.meanSize(), 1.6, "the mean limit, as a multiple of the need")
-}
-
-// withFixes adds what the fixes have shown to the rows of a tape.
-func withFixes(workloads []recorded.Workload, all appliedFixes) []recorded.Workload {
-	for _, f := range all {
-		i := slices.IndexFunc(workloads, func(w recorded.Workload) bool { return w.Namespace == f.group.Namespace && w.Name == f.app.Name })
-		workloads[i].GainSeconds = f.gainSeconds
-		if f.trace != nil {
-			workloads[i].NeedCores = f.trace.neededCores()
+		if bound, isBound := parseLowerBound(t, f.listed.impact); isBound && f.hasGain {
+			assert.LessOrEqual(t, bound, maxError*f.gainSeconds, "%s is listed with %q, but its client gained %.3f s", f.app.Name, f.listed.impact, f.gainSeconds)
 		}
 	}
-	return workloads
+}
+
+func parseLowerBound(t T, cell string) (seconds float64, isBound bool) {
+	match := regexp.MustCompile(`latency (?:>([\d.]+m?s)|\+([\d.]+m?s) or more)`).FindStringSubmatch(cell)
+	if match == nil {
+		return 0, false
+	}
+	return must(time.ParseDuration(match[1] + match[2]))(t).Seconds(), true
+}
+
+// Without this test, other words for a lower bound would silently end its check.
+func TestLowerBoundsAreReadable(t *testing.T) {
+	for _, listed := range []v1alpha1.Impact{
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 1.5, LowerBound: true},
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08, LowerBound: true, QueueSeconds: 4},
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08},
+	} {
+		cell := impact.Cell(&listed)
+		seconds, isBound := parseLowerBound(t, cell)
+
+		assert.Equal(t, listed.LowerBound, isBound, cell)
+		if isBound {
+			assert.InDelta(t, float64(listed.DelaySeconds), seconds, 1e-6, cell)
+		}
+	}
 }

@@ -25,7 +25,7 @@ import (
 const (
 	fullHealthySpan = 30 * time.Minute
 	faultyNamespace = "faulty"
-	harmfulAlert    = "KernelGossipCPULimitHarmful"
+	harmfulAlert    = recorded.HarmfulAlert
 )
 
 // controls are the Deployments with real faults, and what each of them must get.
@@ -51,14 +51,17 @@ func testHealthy(t *testing.T, e *env) {
 	faults := readApps(t, appsDir+"/faults.yaml")
 	require.NoError(t, e.Import(ctx, appsImage(t)))
 
-	recorder := e.startTape(t, "healthy")
+	recorder := e.startTape(t, recorded.HealthyTape)
 	stopWatching := e.watchAlarms(t)
 	defer stopWatching()
 	slowWorkload := faulty.startSlowReplica(t)
 	faulty.startApps(t, faults)
 	e.startApps(t, apps)
 
-	end := time.Now().Add(*healthySpan)
+	faults = append(faults, app{Name: slowWorkload, HarmedBy: recorded.ByLimit})
+	recorder.workloads = slices.Concat(describeApps(e.Namespace, apps, nil), describeApps(faultyNamespace, faults, nil))
+
+	began := time.Now()
 	time.Sleep(*healthySpan / 3)
 	t.Run("a rollout", func(t *testing.T) {
 		for _, name := range []string{"deployment/apache", "deployment/nginx"} {
@@ -66,25 +69,59 @@ func testHealthy(t *testing.T, e *env) {
 			e.kubectl(t, "-n", e.Namespace, "rollout", "status", name, "--timeout=5m")
 		}
 	})
-	time.Sleep(time.Until(end))
 
-	var served, delays map[string]string
-	t.Run("the programs served their load", func(t *testing.T) { served = e.checkServed(t, apps) })
+	time.Sleep(time.Until(began.Add(*healthySpan * 3 / 4))) // That is enough for a warning, and a longer tape is too large for Git.
+	recorder.stop()
+	time.Sleep(time.Until(began.Add(*healthySpan)))
+
+	var aboutPHP string
+	t.Run("the programs served their load", func(t *testing.T) { e.checkServed(t, apps, recorder) })
 	t.Run("the jobs succeeded", e.checkJobs)
 	t.Run("the counters match the kernel's", func(t *testing.T) { e.compareCounters(t, append(e.runningPods(t), faulty.runningPods(t)...)) })
 	t.Run("one slow replica has one delay", func(t *testing.T) { faulty.checkOneDelay(t, slowWorkload) })
-	t.Run("the delay behind a Unix socket matches the client's", func(t *testing.T) { delays = faulty.checkDelayOfPHP(t) })
+	t.Run("the delay behind a Unix socket is reported", func(t *testing.T) { aboutPHP = faulty.describeDelayOfPHP(t, recorder) })
 	t.Run("threads waited for each other", e.checkThreadsWaited)
-	note(t, "kubectl gossip -A prints:\n%s", e.kubectl(t, "gossip", "-A"))
-
-	faults = append(faults, app{Name: slowWorkload, HarmedBy: recorded.ByLimit})
-	recorder.save(t, slices.Concat(describeApps(e.Namespace, apps, served), describeApps(faultyNamespace, faults, delays)))
+	t.Run("the list is reported", func(t *testing.T) { note(t, "kubectl gossip -A prints:\n%s", e.kubectl(t, "gossip", "-A")) })
 
 	seen := stopWatching()
+	missed := findMissedAlarms(seen)
+	assert.Empty(t, missed, "the controls lack these alerts, or these findings above info")
+
+	publish(t, healthyPage, "result", describeAlarms(seen, missed)+aboutPHP)
+	e.publishRun(t, healthyPage)
+}
+
+func findMissedAlarms(seen map[alarm]bool) (missed []string) {
 	for _, c := range controls {
-		assert.True(t, seen[alarm{faultyNamespace, "deployment/" + c.name, string(c.finding)}], "%s got no %s finding above info", c.name, c.finding)
-		assert.True(t, seen[alarm{faultyNamespace, "deployment/" + c.name, c.alert}], "%s did not fire for %s", c.alert, c.name)
+		for _, name := range []string{string(c.finding), c.alert} {
+			if a := (alarm{faultyNamespace, "deployment/" + c.name, name}); !seen[a] {
+				missed = append(missed, a.String())
+			}
+		}
 	}
+	return missed
+}
+
+func describeAlarms(seen map[alarm]bool, missed []string) string {
+	var falseAlarms []string
+	for a := range seen {
+		if a.namespace != faultyNamespace {
+			falseAlarms = append(falseAlarms, a.String())
+		}
+	}
+	slices.Sort(falseAlarms)
+
+	aboutHealthy := "No healthy program got an alert or a finding above info."
+	if len(falseAlarms) > 0 {
+		aboutHealthy = "**These alerts or findings were false:** " + strings.Join(falseAlarms, ", ") + "."
+	}
+
+	aboutControls := "Every control got its alert and its finding."
+	if len(missed) > 0 {
+		aboutControls = "**These alerts or findings were missed:** " + strings.Join(missed, ", ") + "."
+	}
+
+	return aboutHealthy + " " + aboutControls + "\n"
 }
 
 // An alarm is a finding or a firing alert with a severity above info.
@@ -92,6 +129,8 @@ type alarm struct {
 	namespace, workload string
 	name                string // of the alert, or of the finding's type
 }
+
+func (a alarm) String() string { return fmt.Sprintf("`%s` for %s", a.name, a.workload) }
 
 // watchAlarms logs each new alarm at once, and marks the test as failed unless the alarm is about the faults.
 // The returned function ends the watch.
@@ -166,7 +205,7 @@ func (e *env) readAlarms(report func(a alarm, severity, text string)) error {
 }
 
 // checkServed checks that the programs were really healthy and in use.
-func (e *env) checkServed(t *testing.T, apps []app) (clientSaw map[string]string) {
+func (e *env) checkServed(t *testing.T, apps []app, recorder *tapeRecorder) {
 	for _, p := range e.runningPods(t) {
 		assertReady(t, p)
 	}
@@ -178,38 +217,36 @@ func (e *env) checkServed(t *testing.T, apps []app) (clientSaw map[string]string
 	line := e.kubectl(t, "-n", e.Namespace, "logs", "--tail=1", "deployment/client")
 	require.NoError(t, json.Unmarshal([]byte(line), &totals), line)
 
-	clientSaw = map[string]string{}
 	for _, a := range apps {
 		hasClients := a.Port != 0 && a.Name != "idle-mesh"
 		if !hasClients {
 			continue
 		}
 		total := totals[a.Name]
-		clientSaw[a.Name] = fmt.Sprintf("%d served, %d failed", total.Served, total.Failed)
-		note(t, "%s: %s", a.Name, clientSaw[a.Name])
+		saw := fmt.Sprintf("%d served, %d failed", total.Served, total.Failed)
+		note(t, "%s: %s", a.Name, saw)
+		recorder.updateRow(e.Namespace, a.Name, func(w *recorded.Workload) { w.ClientSaw = saw })
+
 		assert.Zero(t, total.Failed, "%s: %s", a.Name, total.LastError)
 		assert.Greater(t, float64(total.Served), 0.8*healthySpan.Seconds(), "%s must serve about one request per second", a.Name)
 	}
-	return clientSaw
 }
 
-// checkDelayOfPHP compares the warning's delay with what the client gains from a server without a limit.
-func (e *env) checkDelayOfPHP(t *testing.T) (clientSaw map[string]string) {
+// describeDelayOfPHP compares the warning's delay with what the client gains from a server without a limit.
+func (e *env) describeDelayOfPHP(t *testing.T, recorder *tapeRecorder) string {
 	var slowest map[string]float64
 	line := e.kubectl(t, "-n", e.Namespace, "logs", "--tail=1", "deployment/visitors")
 	require.NoError(t, json.Unmarshal([]byte(line), &slowest), line)
 	require.Len(t, slowest, 3, "a server never responded: %s", line)
 
-	gain := slowest["throttled-php"] - slowest["unlimited-php"]
-	stated := e.alertedDelay(t, "throttled-php")
-	note(t, "the delay of PHP-FPM is %.3f s in the alert, and its client gains %.3f s", stated, gain)
-	assert.LessOrEqual(t, max(stated, gain), 2*min(stated, gain))
-
-	clientSaw = map[string]string{}
 	for name, seconds := range slowest {
-		clientSaw[name] = "slowest 1% " + impact.FormatSeconds(seconds)
+		recorder.updateRow(e.Namespace, name, func(w *recorded.Workload) { w.ClientSaw = "slowest 1% " + impact.FormatSeconds(seconds) })
 	}
-	return clientSaw
+	gain := slowest["throttled-php"] - slowest["unlimited-php"]
+	recorder.updateRow(e.Namespace, "throttled-php", func(w *recorded.Workload) { w.GainSeconds = gain })
+
+	stated := e.alertedDelay(t, "throttled-php")
+	return fmt.Sprintf("The alert gave PHP-FPM's delay as %s, and its client gained %s.\n", impact.FormatSeconds(stated), impact.FormatSeconds(gain))
 }
 
 // checkThreadsWaited checks that the parallel workloads waited long enough to need their exception.

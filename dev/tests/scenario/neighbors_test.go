@@ -37,7 +37,7 @@ func (e *env) findVictims(t *testing.T, name string) (warned []string) {
 	r := e.beginTrial(t, name)
 	g := e.startGroup(t, name)
 	r.startClient(t, g)
-	r.recorder.save(t, r.endObservation(t, 1, minutes, g))
+	r.endObservation(t, 1, minutes, g)
 
 	for _, w := range g.whispers(t) {
 		if w.Status.Phase == v1alpha1.Active && w.Spec.Severity != severity.Info {

@@ -39,7 +39,7 @@ const unseenWorkloads = "unseen harmed workloads get the warning despite a stall
 var atRealSpeed = []scenario{
 	{"findings as installed by the README", testInstalled},
 	{"healthy software gets no warning", testHealthy},
-	{"harmed workloads get the warning and a fitting limit", testHarmed},
+	{"harmed workloads get the warning and a working fix", testHarmed},
 	{unseenWorkloads, testUnseen},
 	{"harmed workloads without a limit get a finding", testVictims},
 }

@@ -25,6 +25,8 @@ import (
 type tapeRecorder struct {
 	name string
 	tape *recorded.Tape
+	// workloads are the rows of the table. The tape is saved when the test ends, even after a failure, unless they are missing.
+	workloads []recorded.Workload
 	// stop ends the recording. It may be called again.
 	stop func()
 }
@@ -52,8 +54,9 @@ func (e *env) startTape(t *testing.T, name string) *tapeRecorder {
 		cancel()
 		task.Wait()
 		r.tape.Owners = e.listOwners(t)
+		r.tape.Live = e.readLive(t)
 	})
-	t.Cleanup(r.stop)
+	t.Cleanup(func() { r.save(t) })
 	return r
 }
 
@@ -71,9 +74,9 @@ func (e *env) listOwners(t T) recorded.Owners {
 }
 
 // save writes the tape with the rows of its table. bin/tapes gets a copy with all readings.
-func (r *tapeRecorder) save(t T, workloads []recorded.Workload) {
+func (r *tapeRecorder) save(t T) {
 	r.stop()
-	if r.tape == nil {
+	if len(r.workloads) == 0 {
 		return
 	}
 
@@ -83,18 +86,27 @@ func (r *tapeRecorder) save(t T, workloads []recorded.Workload) {
 	}
 
 	r.tape.Commit = program.Commit(ctx)
-	r.tape.Workloads = workloads
+	r.tape.Workloads = r.workloads
 	write(filepath.Join(root, "bin", "tapes"))
 	r.tape.Shrink()
 	write(*tapesTo)
 }
 
-// describeApps returns a row of the table for each app.
+// describeApps returns a row of the table for each app. It omits an app that lacks memory, because a tape has no data about memory.
 func describeApps(namespace string, apps []app, clientSaw map[string]string) (rows []recorded.Workload) {
 	for _, a := range apps {
-		if !a.IsHelper {
+		if !a.IsHelper && a.HarmedBy != "memory" {
 			rows = append(rows, recorded.Workload{Namespace: namespace, Name: a.Name, HarmedBy: a.HarmedBy, ClientSaw: clientSaw[a.Name]})
 		}
 	}
 	return rows
+}
+
+// updateRow changes a workload's row, if the table has one.
+func (r *tapeRecorder) updateRow(namespace, name string, change func(*recorded.Workload)) {
+	for i, w := range r.workloads {
+		if w.Namespace == namespace && w.Name == name {
+			change(&r.workloads[i])
+		}
+	}
 }

@@ -229,6 +229,7 @@ LOADS = {
         ("slow-server", every(1.03), get("/35", reuse=False)),
         ("lossy-syslog", every(2.11), send_logs),
         ("ample-syslog", every(2.11), send_logs),
+        ("batching-receiver", at_random(5), send_datagrams(10, b"hits:1|c")),
         ("slow-route", at_random(5), get_route),
         ("slow-route", every(5), get_report),
         ("ample-slow-route", at_random(5), get_route),

@@ -13,6 +13,7 @@
     - args: ["exec uwsgi-core --plugin python3 --http-socket :8000 --listen 2 --wsgi-file /srv/app.py --callable slow --die-on-term"]
 
 - name: crowd
+  isHelper: true
   containers:
     - args: ["exec python3 /srv/crowd.py full-queue full-deferred-queue"]
 
@@ -50,5 +51,6 @@
       resources: {requests: {cpu: 20m}, limits: {cpu: 20m, memory: 128Mi}}
 
 - name: visitors
+  isHelper: true
   containers:
     - args: [exec python3 /srv/visitors.py]

@@ -241,6 +241,7 @@
       resources: *no_cpu_limit
 
 - name: client
+  isHelper: true
   containers:
     - args: [exec python3 /srv/client.py]
 
