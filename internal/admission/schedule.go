@@ -47,8 +47,8 @@ func Reservation(p *corev1.Pod) corev1.ResourceList {
 // the changed pods are not known to fit on the nodes, or nil. Both specs must have their defaults
 // applied (see [Cluster.Default]).
 func (c Cluster) Schedule(before, after *corev1.PodSpec, name corev1.ResourceName) *Rejection {
-	g := growth{name: name, before: Requests(before), after: Reservation(&corev1.Pod{Spec: *after})}
-	if c.Placement == nil || Amount(g.after, name) <= Amount(g.before, name) {
+	g := newGrowth(before, after, name)
+	if c.Placement == nil || g.amount() <= 0 {
 		return nil
 	}
 
@@ -63,11 +63,53 @@ func (c Cluster) Schedule(before, after *corev1.PodSpec, name corev1.ResourceNam
 	return g.checkEachNode(placement)
 }
 
+// Claims returns how much more of a resource the changed pods would reserve on each node, by the node's name.
+// It leaves out the nodes that can't be read.
+func (c Cluster) Claims(before, after *corev1.PodSpec, name corev1.ResourceName) map[string]int64 {
+	g := newGrowth(before, after, name)
+	if c.Placement == nil || g.amount() <= 0 {
+		return nil
+	}
+
+	placement, _ := c.Placement()
+	claims := map[string]int64{}
+	if placement.Movable == 0 {
+		for _, n := range placement.Nodes {
+			claims[n.Name] = n.Pods * g.amount()
+		}
+		return claims
+	}
+
+	unplaced := placement.Movable
+	for _, n := range placement.Nodes {
+		others, err := n.Reserved()
+		if err != nil {
+			break
+		}
+
+		placed := min(unplaced, g.countFitting(n, others))
+		freed := int64(len(n.Replaced)) * Amount(g.before, name)
+		claims[n.Name] = max(0, placed*Amount(g.after, name)-freed)
+		unplaced -= placed
+		if unplaced == 0 {
+			break
+		}
+	}
+
+	return claims
+}
+
 // growth holds a pod's requests before and after a change that raises the request of the named resource.
 type growth struct {
 	name          corev1.ResourceName
 	before, after corev1.ResourceList
 }
+
+func newGrowth(before, after *corev1.PodSpec, name corev1.ResourceName) growth {
+	return growth{name: name, before: Requests(before), after: Reservation(&corev1.Pod{Spec: *after})}
+}
+
+func (g growth) amount() int64 { return Amount(g.after, g.name) - Amount(g.before, g.name) }
 
 // checkEachNode checks that each node has room for its own pods.
 func (g growth) checkEachNode(placement Placement) *Rejection {

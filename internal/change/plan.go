@@ -116,6 +116,11 @@ func (p *Planner) PodRequestAfter(c Change) int64 {
 	return admission.Amount(admission.Requests(p.specAfter(c)), c.Resource)
 }
 
+// Claims returns how much more the pods would reserve on each node after a change, by the node's name.
+func (p *Planner) Claims(c Change) map[string]int64 {
+	return p.Cluster.Claims(p.before, p.specAfter(c), c.Resource)
+}
+
 // Autoscaled returns the request that a HorizontalPodAutoscaler's percentage refers to, before and
 // after a change. If wholePod is false, the autoscaler looks only at the target's container.
 func (p *Planner) Autoscaled(c Change, wholePod bool) (from, to int64) {

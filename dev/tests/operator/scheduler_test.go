@@ -125,10 +125,29 @@ func TestCommandsKeepThePodsRunning(t *testing.T) {
 		p.report(t, first)
 		p.report(t, second)
 
+		edited := p.fix(t, first, second)
+		assert.Equal(t, 1, strings.Count(edited, "and the request from 500m to 1900m"), edited)
+		assert.Contains(t, edited, "add --keep-request")
+
 		p.followShow(t, first)
 		p.awaitPods(t, first, "1900m", raised)
 		p.followShow(t, second)
 		p.awaitPods(t, second, "1900m", kept)
+	})
+
+	t.Run("two workloads have room", func(t *testing.T) {
+		t.Parallel()
+		p := pool{b, b.namespace(t, "neighbors"), o}
+		p.addNode(t, 0, 3800)
+		p.addNode(t, 1, 0)
+		both := []manifest{{name: "db", kind: "StatefulSet", replicas: 1}, {name: "wiki", kind: "Deployment", replicas: 1, spec: recreate}}
+		for _, m := range both {
+			p.create(t, m)
+			p.report(t, m)
+		}
+
+		edited := p.fix(t, both...)
+		assert.Equal(t, 2, strings.Count(edited, "and the request from 500m to 1900m"), edited)
 	})
 
 	t.Run("the guide's steps restore a StatefulSet", func(t *testing.T) {
@@ -280,20 +299,22 @@ func (p pool) report(t *testing.T, m manifest) {
 	p.awaitWorkload(t, p.name, strings.ToLower(m.kind)+"."+m.name+".app", recommends("1900m"))
 }
 
-// gossip runs a subcommand of the plugin about a workload, and returns all output, including that of a refusal.
-func (p pool) gossip(t *testing.T, subcommand string, m manifest, args ...string) string {
+// gossip runs the plugin, and returns all output, including that of a refusal.
+func (p pool) gossip(t *testing.T, args ...string) string {
 	t.Helper()
-	words := []string{subcommand, strings.ToLower(m.kind) + "/" + m.name, "-n", p.name, "--kubeconfig", p.server.Kubeconfig()}
-	out, _ := exec.CommandContext(t.Context(), build(t, "cmd/kubectl-gossip"), append(words, args...)...).CombinedOutput()
+	args = append(args, "-n", p.name, "--kubeconfig", p.server.Kubeconfig())
+	out, _ := exec.CommandContext(t.Context(), build(t, "cmd/kubectl-gossip"), args...).CombinedOutput()
 	return string(out)
 }
 
-// fix returns the output of fix for a checkout with the workload's manifest.
-func (p pool) fix(t *testing.T, m manifest) string {
+// fix returns the output of fix for a checkout with the given workloads.
+func (p pool) fix(t *testing.T, all ...manifest) string {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "workload.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(p.render(m)), 0o600))
-	return p.gossip(t, "fix", m, file)
+	dir := t.TempDir()
+	for _, m := range all {
+		require.NoError(t, os.WriteFile(filepath.Join(dir, m.name+".yaml"), []byte(p.render(m)), 0o600))
+	}
+	return p.gossip(t, "fix", dir)
 }
 
 var printedCommand = regexp.MustCompile(`kubectl (set|patch) (.*\\\n)*.*`)
@@ -301,7 +322,7 @@ var printedCommand = regexp.MustCompile(`kubectl (set|patch) (.*\\\n)*.*`)
 // followShow runs the first command that show prints.
 func (p pool) followShow(t *testing.T, m manifest) {
 	t.Helper()
-	answer := p.gossip(t, "show", m)
+	answer := p.gossip(t, "show", strings.ToLower(m.kind)+"/"+m.name)
 	t.Log(answer)
 
 	command := printedCommand.FindString(answer)

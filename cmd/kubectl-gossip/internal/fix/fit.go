@@ -2,11 +2,13 @@ package fix
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/cmd/kubectl-gossip/internal/fix/manifest"
+	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 )
@@ -21,6 +23,37 @@ func (p *planner) isKnownToFit(c *manifest.Container, want setting) bool {
 
 	t := inSamePod[0]
 	return t.Fits && t.ID == c.ID && want.value.Cmp(t.setting().value) <= 0
+}
+
+// placeBesideOtherEdits returns where a workload's pods must fit. The edits of other workloads are deployed
+// together with this edit, so the room that they need counts as reserved.
+func (p *planner) placeBesideOtherEdits(id manifest.ObjectID, live podtemplate.Workload) (admission.Placement, error) {
+	const cpu = corev1.ResourceCPU
+	placement, err := live.Placement()
+	placement.Nodes = slices.Clone(placement.Nodes)
+
+	for i, n := range placement.Nodes {
+		placement.Nodes[i].Reserved = func() (corev1.ResourceList, error) {
+			present, err := n.Reserved()
+			reserved := corev1.ResourceList{}
+			maps.Copy(reserved, present)
+			reserved[cpu] = admission.Quantity(cpu, admission.Amount(present, cpu)+p.sumOtherClaims(id, n.Name))
+
+			return reserved, err
+		}
+	}
+
+	return placement, err
+}
+
+// sumOtherClaims returns the millicores that the edits of other workloads need on a node.
+func (p *planner) sumOtherClaims(id manifest.ObjectID, node string) (sum int64) {
+	for other, byNode := range p.claims {
+		if other.ObjectID != id {
+			sum += byNode[node]
+		}
+	}
+	return sum
 }
 
 // acceptUnknownFit removes a plan's obstacle if the nodes could not be checked. clusterNotes then warns about that.

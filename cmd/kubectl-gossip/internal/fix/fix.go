@@ -156,6 +156,8 @@ type planner struct {
 	// traced answers the traces of all searches in a batch. It is nil outside of a batch.
 	traced *traced
 	live   map[manifest.ID]podtemplate.Workload
+	// claims has the millicores by node that each planned container reserves in addition.
+	claims map[manifest.ID]map[string]int64
 }
 
 // Plan finds and verifies the edits for targets. It changes no file. A target
@@ -211,6 +213,7 @@ func (c *Checkout) newPlanner(targets []Target, options Options) *planner {
 		current:      &state{changes: render.Changes{}, rendering: c.Rendering},
 		byHand:       slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand }),
 		live:         map[manifest.ID]podtemplate.Workload{},
+		claims:       map[manifest.ID]map[string]int64{},
 	}
 }
 

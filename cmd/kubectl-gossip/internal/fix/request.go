@@ -49,6 +49,8 @@ func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) 
 	if c.CPU(manifest.Limits) != nil && c.CPU(manifest.Requests) == nil {
 		plan.Notes = append(plan.Notes, "Until now, Kubernetes used the limit as the request.")
 	}
+
+	p.claims[c.ID] = rules.Claims(plan.Change)
 	notes = withoutUnknownTotal(plan.Notes, rules, plan.Change)
 	return append(notes, clusterNotes(live)...), nil
 }

@@ -62,6 +62,7 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	}
 
 	rules := change.NewPlanner(target)
+	p.claims[c.ID] = rules.Claims(plan.Change)
 	values.notes = withoutUnknownTotal(values.notes, rules, plan.Change)
 	for _, h := range live.Horizontal {
 		from, to := rules.Autoscaled(plan.Change, h.WholePod)
@@ -230,7 +231,6 @@ func planFirstLimit(target change.Target, before *corev1.PodSpec, millicores int
 func (p *planner) buildChangeTarget(c *manifest.Container, live podtemplate.Workload) change.Target {
 	t := change.Target{Spec: c.Object.PodSpec(), Container: c.Container}
 	t.Pods.Replicas, _ = strconv.ParseInt(yamledit.Text(c.Object.Root, "spec", "replicas"), 10, 64) // 0 if it is absent
-	t.Cluster.Placement = live.Placement
 
 	if running := live.Target; running != nil {
 		t.Observed = running.Observed
@@ -239,6 +239,9 @@ func (p *planner) buildChangeTarget(c *manifest.Container, live podtemplate.Work
 		t.Spec.Overhead = running.Spec.Overhead
 		fillUnknownQuantities(c.Object, t.Spec, running.Spec)
 		addInjectedContainers(&t, running.Spec)
+	}
+	if live.Placement != nil {
+		t.Cluster.Placement = func() (admission.Placement, error) { return p.placeBesideOtherEdits(c.ObjectID, live) }
 	}
 
 	// When the checkout is applied, a rendered LimitRange replaces the cluster's LimitRange of the
