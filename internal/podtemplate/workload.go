@@ -88,9 +88,9 @@ func NewReader(c client.Reader, logger *slog.Logger) *Reader {
 	return &Reader{client: c, logger: logger, lists: cache.NewLRUExpireCache(maxLists)}
 }
 
-// apiVersion returns the API version of a kind, or "" if kernel-gossip's Helm chart grants no
+// APIVersion returns the API version of a kind, or "" if kernel-gossip's Helm chart grants no
 // permission to read that kind.
-func apiVersion(kind string) string {
+func APIVersion(kind string) string {
 	switch kind {
 	case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet":
 		return "apps/v1"
@@ -107,7 +107,7 @@ func apiVersion(kind string) string {
 // for the pod-level resources. The last argument is the observed number of pods, or 0 if that
 // number is unknown. The result keeps ctx and reads nodes on demand, so use the result before ctx ends.
 func (r *Reader) Read(ctx context.Context, id change.Workload, container string, replicas int64) (Workload, error) {
-	if apiVersion(id.Kind) == "" {
+	if APIVersion(id.Kind) == "" {
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
 
@@ -126,7 +126,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return w, fmt.Errorf("reading %s %s/%s: %w", id.Kind, id.Namespace, id.Name, err)
 	}
 
-	w.Reference = &metav1.OwnerReference{APIVersion: apiVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
+	w.Reference = &metav1.OwnerReference{APIVersion: APIVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
 	w.Rollout = rollout.Of(object, replicas)
 	w.ManagedFields = object.GetManagedFields()
 	w.Revision = isKnativeRevision(object)
@@ -228,7 +228,7 @@ func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string)
 
 func (r *Reader) getObject(ctx context.Context, id change.Workload) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{}
-	u.SetAPIVersion(apiVersion(id.Kind))
+	u.SetAPIVersion(APIVersion(id.Kind))
 	u.SetKind(id.Kind)
 	return u, r.client.Get(ctx, client.ObjectKey{Namespace: id.Namespace, Name: id.Name}, u)
 }
@@ -264,7 +264,7 @@ func (r *Reader) findManager(ctx context.Context, object *unstructured.Unstructu
 			return
 		}
 
-		ownerIsReadable := ref.APIVersion != "" && ref.APIVersion == apiVersion(ref.Kind)
+		ownerIsReadable := ref.APIVersion != "" && ref.APIVersion == APIVersion(ref.Kind)
 		if !ownerIsReadable {
 			break
 		}

@@ -18,7 +18,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 )
 
 // budgetKinds maps each workload kind whose annotation the operator reads to its API version.
@@ -116,9 +115,9 @@ func (f *BatchFilter) isOff(ctx context.Context, reader budgetReader, namespace,
 }
 
 // IsLatencySensitive reports whether somebody waits for any container of a workload, according to its annotation or
-// that of its namespace. The store narrows that question with sensitivity.ForContainer.
+// that of its namespace. The store narrows that question with sensitive.ForContainer.
 func (f *BatchFilter) IsLatencySensitive(ctx context.Context, namespace, kind, name string) bool {
-	return f.isSensitive(ctx, forCheck, owner.NewRef(namespace, kind, name), sensitivity.ContainerIn(ctx))
+	return f.isSensitive(ctx, forCheck, owner.NewRef(namespace, kind, name), sensitive.ContainerIn(ctx))
 }
 
 func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, workload owner.Ref, container string) bool {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 )
 
 // sensitiveObjects has the namespaces with latency-sensitive containers, and the workloads that differ from their namespace.
@@ -64,7 +63,7 @@ func isJobOfCronJob(object corev1.ObjectReference, m *metav1.ObjectMeta) bool {
 
 // exportSensitivity replaces all series about latency sensitivity.
 func (b *budgets) exportSensitivity(found sensitiveObjects) {
-	names := sensitivity.GaugesOf(b.Metrics)
+	names := sensitive.GaugesOf(b.Metrics)
 
 	b.Metrics.SensitiveNamespaces.Reset()
 	names.OfNamespaces.Reset()

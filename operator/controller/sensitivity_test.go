@@ -22,7 +22,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 	"github.com/kernel-gossip/kernel-gossip/operator/notify"
 )
 
@@ -97,7 +96,7 @@ func TestLatencySensitivityOfAWorkload(t *testing.T) {
 				head := event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: container}
 				require.NoError(t, f.Accept(t.Context(), event.Signal{Head: head}))
 
-				ctx := sensitivity.ForContainer(t.Context(), container)
+				ctx := sensitive.ForContainer(t.Context(), container)
 				isInherited := c.namespace == container || strings.EqualFold(c.namespace, "true")
 				assert.Equal(t, slices.Contains(c.covered, container), next.LatencySensitive, container)
 				assert.Equal(t, next.LatencySensitive, f.IsLatencySensitive(ctx, "shop", "deployment", "web"), container)

@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
 
@@ -41,7 +41,7 @@ type Metrics struct {
 	sensitiveContainers
 }
 
-type sensitiveContainers = sensitivity.Holder
+type sensitiveContainers = sensitive.Holder
 
 // NewMetrics registers the metrics.
 func NewMetrics(r prometheus.Registerer) *Metrics {
@@ -95,7 +95,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Help: "1 for each namespace whose annotation latency-sensitive is true. It applies to all pods whose workload has no series in " +
 				"workload_latency_sensitive, except for Jobs. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace"}),
-		sensitiveContainers: sensitivity.Hold(sensitivity.Gauges{
+		sensitiveContainers: sensitive.Hold(sensitive.Gauges{
 			OfWorkloads: factory.NewGaugeVec(prometheus.GaugeOpts{
 				Name: metricPrefix + "workload_container_latency_sensitive",
 				Help: "Like workload_latency_sensitive, but 1 for each listed container.",

@@ -13,11 +13,11 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/sensitivity"
 )
 
 // clusterWithReplicas has a Deployment whose pods have a limit of 500m.
@@ -133,7 +133,7 @@ func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
 		b := clusterWithReplicas(t, 1)
 		isAnnotated := true
 		b.cluster.UseLatencySensitivity(func(ctx context.Context, _, _, _ string) bool {
-			return isAnnotated && sensitivity.ContainerIn(ctx) == "app"
+			return isAnnotated && sensitive.ContainerIn(ctx) == "app"
 		})
 
 		webhook := throttledReplica(0, 70, 0.07)

@@ -1,10 +1,10 @@
 package routes_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"strconv"
 	"testing"
 	"time"
 
@@ -42,12 +42,12 @@ var start = time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC)
 
 // cluster has the Deployment web with one pod. The route connects its exporter with its operator.
 type cluster struct {
-	t           *testing.T
-	route       route
-	isSensitive bool
-	now         time.Time
-	api         *memoryapi.Server
-	pod         *pod
+	t          *testing.T
+	route      route
+	annotation string
+	now        time.Time
+	api        *memoryapi.Server
+	pod        *pod
 
 	snapshot   *sampler.Snapshot
 	engine     *whisper.Engine
@@ -58,9 +58,9 @@ type cluster struct {
 	operator   *operatortest.Operator
 }
 
-func newCluster(t *testing.T, r route, isSensitive bool) *cluster {
+func newCluster(t *testing.T, r route, annotation string) *cluster {
 	c := &cluster{
-		t: t, route: r, isSensitive: isSensitive, now: start, api: memoryapi.New(),
+		t: t, route: r, annotation: annotation, now: start, api: memoryapi.New(),
 		engine: whisper.NewEngine(whisper.DefaultConfig()), recorder: record.New(node),
 	}
 	now := func() time.Time { return c.now }
@@ -91,11 +91,11 @@ func (c *cluster) uses(r route) bool { return c.route == r || c.route == togethe
 // deploy stores the Deployment and its pod. Like the garbage collector, it deletes the findings of other pods.
 func (c *cluster) deploy() {
 	labels := map[string]string{"app": "web", "pod-template-hash": "abc"}
-	annotations := map[string]string{sensitive.Annotation: strconv.FormatBool(c.isSensitive)}
+	annotations := map[string]string{sensitive.Annotation: cmp.Or(c.annotation, "false")}
 	spec := corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "app", Resources: corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m")},
 		Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(fmt.Sprint(c.pod.limit))},
-	}}}}
+	}}, {Name: "logs"}}}
 
 	c.api.Put(&appsv1.Deployment{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
@@ -204,7 +204,14 @@ func (c *cluster) summarize(workloads []*v1alpha1.WorkloadWhisper) *summary.Summ
 	return all[0]
 }
 
-func (c *cluster) row() string { return impact.Cell(c.summarize(c.workloadFindings()).Impact) }
+// row marks an impact that is harm because of the annotation.
+func (c *cluster) row() string {
+	found := c.summarize(c.workloadFindings()).Impact
+	if impact.IsSensitive(found) {
+		return impact.Cell(found) + awaited
+	}
+	return impact.Cell(found)
+}
 
 func (c *cluster) result() string {
 	workloads := c.workloadFindings()

@@ -52,8 +52,8 @@ type load struct {
 }
 
 type harm struct {
-	// isSensitive annotates the Deployment as latency-sensitive.
-	isSensitive bool
+	// annotation says which containers are latency-sensitive. The load is in app, beside the idle container logs.
+	annotation string
 
 	before, after load
 	want          answer
@@ -99,7 +99,7 @@ func kindsOfHarm() map[string]harm {
 		"the counter of drops is absent until its first drop, so it can't prove a loss of 0",
 	}
 
-	return map[string]harm{
+	all := map[string]harm{
 		"delayed requests": {
 			before: load{requestDelay: new(400 * time.Millisecond)},
 			after:  load{requestDelay: new(time.Duration(0))},
@@ -120,9 +120,10 @@ func kindsOfHarm() map[string]harm {
 			gaps:   map[route]gap{alerts: noAlert},
 		},
 		"queued work": {
-			before: load{judge: queuesWork},
-			want:   answer{"queued ~2s", "The queue time, including any background work, went from about 2 s to 0 ms."},
-			gaps:   map[route]gap{alerts: noAlert},
+			annotation: "logs",
+			before:     load{judge: queuesWork},
+			want:       answer{"queued ~2s", "The queue time, including any background work, went from about 2 s to 0 ms."},
+			gaps:       map[route]gap{alerts: noAlert},
 		},
 		"saturation": {
 			before: load{judge: isSaturated},
@@ -151,6 +152,23 @@ func kindsOfHarm() map[string]harm {
 			},
 		},
 	}
+
+	all["awaited rare requests"] = all["rare requests"].coveredBy("app")
+	all["awaited queued work"] = all["queued work"].coveredBy("app,logs")
+	all["awaited saturation"] = all["saturation"].coveredBy("true")
+
+	return all
+}
+
+// awaited follows an impact that is harm only in a latency-sensitive container.
+const awaited = " (awaited)"
+
+// coveredBy returns the twin of a load that is harm, and fires an alert, only if the annotation covers its container.
+func (h harm) coveredBy(annotation string) harm {
+	h.annotation = annotation
+	h.want.row += awaited
+	h.gaps = nil
+	return h
 }
 
 func (h harm) answerOn(r route) (want answer, why string) {
@@ -167,7 +185,7 @@ func TestEachHarmOnEachRoute(t *testing.T) {
 	for name, h := range kindsOfHarm() {
 		for _, r := range []route{events, polls, alerts, records, together} {
 			t.Run(name+"/"+string(r), func(t *testing.T) {
-				c := newCluster(t, r, h.isSensitive)
+				c := newCluster(t, r, h.annotation)
 				c.run(h.before, 25*time.Minute)
 				row := c.row()
 

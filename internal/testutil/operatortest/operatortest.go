@@ -17,6 +17,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/controller"
@@ -118,11 +119,18 @@ func (o *Operator) Reconcile(c finding.Container) time.Duration {
 	return wait
 }
 
-// ExportAnnotations adds the latency-sensitive Deployments to the metrics. The controller does that every five minutes.
+// ExportAnnotations adds the Deployments' annotations about latency to the metrics. The controller does that every five minutes.
 func (o *Operator) ExportAnnotations() {
+	named := sensitive.GaugesOf(o.metrics).OfWorkloads
+	named.Reset()
 	o.metrics.SensitiveWorkloads.Reset()
+
 	for _, d := range memoryapi.Stored[*appsv1.Deployment](o.api, "") {
-		if o.annotations.IsLatencySensitive(o.t.Context(), d.Namespace, d.Kind, d.Name) {
+		value := sensitive.In(d.Annotations)
+		for _, container := range value.Names {
+			named.WithLabelValues(d.Namespace, d.Name, d.Kind, container).Set(1)
+		}
+		if value.All {
 			o.metrics.SensitiveWorkloads.WithLabelValues(d.Namespace, d.Name, d.Kind).Set(1)
 		}
 	}

@@ -1,12 +1,12 @@
-// Package sensitivity carries the names of latency-sensitive containers between the operator's packages, whose
-// released API knows only whole workloads.
-package sensitivity
+package sensitive
 
 import (
 	"context"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
+
+// This file carries container names between the operator's packages, whose released API knows only whole workloads.
 
 // Gauges have a series for each container name that an annotation lists. The series about "true" can't get the label
 // "container", because Prometheus often adds that label to all series of a target.
