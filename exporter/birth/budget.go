@@ -18,7 +18,7 @@ const (
 )
 
 // paused is the reason that an incomplete certificate shows if the budget ran out.
-const paused = "system calls, mounts and namespaces were not counted for part of the start, because the pod waited for a long time on a busy node"
+const paused = "system calls, mounts and namespaces were not counted for part of the start, because it waited for a long time on a busy machine"
 
 // budget holds the node's system calls since the last progress of any pod start.
 type budget struct {

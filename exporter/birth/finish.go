@@ -120,7 +120,7 @@ func (a *Assembler) over(b *birth) (over bool, failure string) {
 	case !known && entered > 0 && waiting == 0 && quiet:
 		b.markIncomplete("the number of containers in the pod was unknown, so the certificate was issued after the first container")
 		return true, ""
-	case a.now-b.begin < maxAge:
+	case a.now-b.noticed < maxAge:
 		return false, ""
 	case entered == 0 && b.machine:
 		b.markIncomplete(unseen)
@@ -230,6 +230,9 @@ func (a *Assembler) members(b *birth) []*image {
 			}
 		}
 	}
+	if b.pod == "" { // In a restart, these processes belong to the container's earlier run.
+		all = slices.DeleteFunc(all, func(i *image) bool { return i.end > 0 && i.end < b.begin })
+	}
 	slices.SortFunc(all, func(x, y *image) int { return cmp.Or(cmp.Compare(x.begin, y.begin), cmp.Compare(x.id, y.id)) })
 	return all
 }
@@ -288,7 +291,7 @@ func (a *Assembler) countSyscalls(b *birth, members []*image, c *Certificate) {
 				c.Setup += n.N
 				t.setup += n.N
 			}
-			roles[Role{Name: i.role, Container: container}] += n.N
+			roles[Role{Name: cmp.Or(i.role, "unknown"), Container: container}] += n.N
 		}
 		containers[container] = t
 	}
@@ -365,7 +368,7 @@ func (a *Assembler) describeGaps(b *birth, members []*image) []string {
 		gaps = append(gaps, "the start began before tracing did")
 	}
 	if len(members) > 0 {
-		if gap := a.describeCountingGap(b, members[0].begin); gap != "" {
+		if gap := a.describeCountingGap(b, max(b.begin, members[0].begin)); gap != "" {
 			gaps = append(gaps, gap)
 		}
 	}
@@ -402,7 +405,7 @@ func (a *Assembler) describeLosses(b *birth) (out []string) {
 		{a.losses.Unreadable, b.losses.Unreadable, "arguments could not be read"},
 	} {
 		if l.now > l.atBegin {
-			out = append(out, fmt.Sprintf("%d %s (shared by all pods that were starting)", l.now-l.atBegin, l.what))
+			out = append(out, fmt.Sprintf("%d %s (shared by all starts at that time)", l.now-l.atBegin, l.what))
 		}
 	}
 	return out
