@@ -118,4 +118,4 @@ groups:
           dashboard_url: '/d/kernel-gossip-container?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=31'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipOOMKilled.md
           summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} had a process killed by the OOM killer.'
-          description: 'The OOM killer killed a process of the container during the last 10m. If that was a child process, the container does not restart, and the pod may look healthy.'
+          description: 'The OOM killer killed a process of the container during the last 10m. If that was a child process, the container does not restart, and {{ if .Labels.pod }}the pod {{ end }}may look healthy.'

@@ -59,7 +59,7 @@ func reclaimSections(c *sampler.Container) []section {
 	}
 	return []section{
 		histogramSection("How long allocations waited at the memory limit", "BPF, mm_vmscan_memcg_reclaim; the container's own limit or an ancestor's", &r.Memcg),
-		histogramSection("How long allocations waited because the node was short of memory", "BPF, mm_vmscan_direct_reclaim", &r.Direct),
+		histogramSection("How long allocations waited because the "+hostNoun(c)+" was short of memory", "BPF, mm_vmscan_direct_reclaim", &r.Direct),
 	}
 }
 

@@ -1,9 +1,10 @@
-// Package service describes the cgroups outside of pods, such as systemd units and Docker containers. The rules and
+// Package service describes the cgroups outside of pods, such as systemd units and containers. The rules and
 // the operator both use it, so that an alert and its finding give the same command.
 package service
 
 import (
 	"fmt"
+	"math"
 	"net"
 	"regexp"
 	"strings"
@@ -19,10 +20,15 @@ const Kind = "Cgroup"
 
 const (
 	slices = `(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*`
+	// anySlices also covers a rootless container, which is below its user's manager.
+	anySlices   = slices + `(?:user@[0-9]+[.]service/` + slices + `)?`
+	containerID = `([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$`
 
-	// DockerPattern matches the path of a Docker container with either cgroup driver, and captures its short ID. With
-	// rootless Docker, the container is below its user's manager.
-	DockerPattern = `^/(?:docker/|` + slices + `(?:user@[0-9]+[.]service/` + slices + `)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$`
+	// DockerPattern matches the path of a Docker container with either cgroup driver, and captures its short ID.
+	DockerPattern = `^/(?:docker/|` + anySlices + `docker-)` + containerID
+
+	// PodmanPattern does the same for Podman. A quadlet's container is the payload of a service.
+	PodmanPattern = `^/(?:libpod_parent/libpod-|` + anySlices + `(?:libpod-|[^/]+[.]service/libpod-payload-))` + containerID
 
 	// UnitPattern matches the path of a systemd unit whose name needs no shell quoting, and captures that name. All
 	// parents must be slices. Otherwise, the unit belongs to a container or a user, and the machine may have a different
@@ -30,27 +36,45 @@ const (
 	UnitPattern = `^/` + slices + `([A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*[.](?:service|slice|scope))$`
 )
 
-// ComposeHint is a format for the limit in cores. A container that Compose recreates loses the change of docker update.
-const ComposeHint = "If Compose manages the container, also set cpus: %.2f in the Compose file."
+// A container that is recreated from a file loses the limit that a command has set.
+const (
+	// ComposeHint is a format for the limit in cores.
+	ComposeHint = "If Compose manages the container, also set cpus: %.2f in the Compose file."
+	PodmanHint  = "If Compose or a quadlet manages the container, also change the limit in that file."
+)
 
-// dockerID returns the short ID of a Docker container, or "" for any other cgroup.
-func dockerID(cgroup string) string { return capture(DockerPattern, cgroup) }
+// WholeMachine replaces the recommended limit of a Docker container that can't get a higher limit.
+const WholeMachine = "The limit already covers all CPUs of the machine, and Docker accepts no higher limit"
 
-func capture(pattern, cgroup string) string {
-	if match := regexp.MustCompile(pattern).FindStringSubmatch(cgroup); match != nil {
-		return match[1]
+var (
+	dockerPath = regexp.MustCompile(DockerPattern)
+	podmanPath = regexp.MustCompile(PodmanPattern)
+	unitPath   = regexp.MustCompile(UnitPattern)
+)
+
+// HighestLimit returns the highest limit in cores that a cgroup is sure to accept, or +Inf. Docker rejects a limit
+// above the machine's CPUs. Pass 0 if their number is unknown.
+func HighestLimit(cgroup string, machineCPUs int) float64 {
+	if !dockerPath.MatchString(cgroup) {
+		return math.Inf(1)
 	}
-	return ""
+	return float64(max(machineCPUs, 1))
 }
 
 // LimitCommand returns the command that sets a cgroup's CPU limit on its machine, or "" if none is known.
 func LimitCommand(cgroup string, millicores int64) string {
-	// With the driver systemd, a container is a unit too, but Docker would not learn of a change by systemctl.
-	if id := dockerID(cgroup); id != "" {
-		return printable.Command("docker", "update", fmt.Sprintf("--cpus=%.2f", float64(toPercent(millicores))/100), id)
+	cpus := fmt.Sprintf("--cpus=%.2f", float64(toPercent(millicores))/100)
+
+	// With the driver systemd, a container is a unit too, but its engine would not learn of a change by systemctl.
+	// crun also limits a child of that unit.
+	if match := dockerPath.FindStringSubmatch(cgroup); match != nil {
+		return printable.Command("docker", "update", cpus, match[1])
 	}
-	if unit := capture(UnitPattern, cgroup); unit != "" {
-		return printable.Command("systemctl", "set-property", unit, fmt.Sprintf("CPUQuota=%d%%", toPercent(millicores)))
+	if match := podmanPath.FindStringSubmatch(cgroup); match != nil {
+		return printable.Command("podman", "update", cpus, match[1])
+	}
+	if match := unitPath.FindStringSubmatch(cgroup); match != nil {
+		return printable.Command("systemctl", "set-property", match[1], fmt.Sprintf("CPUQuota=%d%%", toPercent(millicores)))
 	}
 
 	return ""
@@ -58,10 +82,13 @@ func LimitCommand(cgroup string, millicores int64) string {
 
 // LimitHint says how to keep the limit that [LimitCommand] sets. It returns "" if the command is enough.
 func LimitHint(cgroup string, millicores int64) string {
-	if dockerID(cgroup) == "" {
-		return ""
+	switch {
+	case dockerPath.MatchString(cgroup):
+		return fmt.Sprintf(ComposeHint, float64(toPercent(millicores))/100)
+	case podmanPath.MatchString(cgroup):
+		return PodmanHint
 	}
-	return fmt.Sprintf(ComposeHint, float64(toPercent(millicores))/100)
+	return ""
 }
 
 // toPercent rounds up. 100% is one CPU.

@@ -10,6 +10,7 @@ import (
 func TestLimitCommand(t *testing.T) {
 	id := "0123456789ab" + strings.Repeat("c", 52)
 	const docker = "docker update --cpus=1.25 0123456789ab"
+	const podman = "podman update --cpus=1.25 0123456789ab"
 
 	for cgroup, want := range map[string]string{
 		"/system.slice/web.service": "systemctl set-property web.service CPUQuota=125%",
@@ -22,6 +23,12 @@ func TestLimitCommand(t *testing.T) {
 		"/apps.slice/docker-" + id + ".scope":   docker,
 		"/user.slice/user-1000.slice/user@1000.service/user.slice/docker-" + id + ".scope": docker,
 
+		"/machine.slice/libpod-" + id + ".scope":                                           podman,
+		"/machine.slice/machine-libpod_pod_" + id + ".slice/libpod-" + id + ".scope":       podman,
+		"/user.slice/user-1000.slice/user@1000.service/user.slice/libpod-" + id + ".scope": podman,
+		"/libpod_parent/libpod-" + id:                                                      podman,
+		"/system.slice/web.service/libpod-payload-" + id:                                   podman,
+
 		"/lxc.payload.shop/system.slice/docker-" + id + ".scope": "",
 		"/docker/" + id + "/child":                               "",
 		"/system.slice/$(reboot).service":                        "",
@@ -31,5 +38,7 @@ func TestLimitCommand(t *testing.T) {
 	} {
 		assert.Equal(t, want, LimitCommand(cgroup, 1241), cgroup)
 		assert.Equal(t, want == docker, strings.Contains(LimitHint(cgroup, 1241), "cpus: 1.25"), cgroup)
+		assert.Equal(t, want == podman, LimitHint(cgroup, 1241) == PodmanHint, cgroup)
+		assert.Equal(t, want == docker, HighestLimit(cgroup, 4) == 4, cgroup)
 	}
 }

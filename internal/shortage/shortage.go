@@ -34,8 +34,10 @@ func Parse(name string) Scope {
 // Clause says whose memory ran out, in words that can follow "because".
 func (s Scope) Clause(inPod bool) string {
 	switch {
-	case s == Node:
+	case s == Node && inPod:
 		return "the node ran out of memory"
+	case s == Node:
+		return "the machine ran out of memory"
 	case s == Parent && inPod:
 		return "the pod reached its memory limit"
 	case s == Parent:

@@ -16,6 +16,8 @@ const maxName = 160
 // Name returns the display name of a neighbor.
 func (s Subject) Name(neighbor string) string {
 	switch {
+	case neighbor == event.NodeThreads && s.CgroupPath != "":
+		return "the machine's own threads"
 	case neighbor == event.NodeThreads:
 		return "the node's own threads"
 	case neighbor == event.HiddenNeighbour:

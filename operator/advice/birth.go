@@ -37,8 +37,12 @@ func birth(c *event.Birth) Advice {
 	if c.SetupSyscalls != nil {
 		calls += fmt.Sprintf(" (%d of them for setup)", *c.SetupSyscalls)
 	}
-	a.Insights = append(a.Insights, fmt.Sprintf("Pod start took %s: %s, %d namespace operations, %d cgroup writes",
-		short(c.Duration()), calls, c.NamespaceOps, c.CgroupWrites))
+	subject := "Pod"
+	if isLoneContainer(c) {
+		subject = "Container"
+	}
+	a.Insights = append(a.Insights, fmt.Sprintf("%s start took %s: %s, %d namespace operations, %d cgroup writes",
+		subject, short(c.Duration()), calls, c.NamespaceOps, c.CgroupWrites))
 	a.Insights = append(a.Insights, failures(c)...)
 	a.Insights = append(a.Insights, whereTheTimeWent(c)...)
 	if c.Complete != nil && !*c.Complete {
@@ -51,7 +55,7 @@ func birth(c *event.Birth) Advice {
 	if c.SharedSyscalls != nil && *c.SharedSyscalls > 0 {
 		line := fmt.Sprintf("Daemons made %d more syscalls during the start", *c.SharedSyscalls)
 		if c.SharedBy != nil && *c.SharedBy > 1 {
-			line += fmt.Sprintf(", on behalf of %d pods that were starting at the same time", *c.SharedBy)
+			line += fmt.Sprintf(", on behalf of %d %ss that were starting at the same time", *c.SharedBy, strings.ToLower(subject))
 		}
 		a.Insights = append(a.Insights, line)
 	}
@@ -106,9 +110,11 @@ func whereTheTimeWent(c *event.Birth) []string {
 		lines = append(lines, fmt.Sprintf("The longest stage was %s (%s). It took %s of %s (%s)", what, s.Actor, short(took), short(c.Duration()), share(took)))
 	}
 	if from, gap := unseen(c); gap >= unseenAtLeast && gap.Seconds() >= unseenShare*c.Duration().Seconds() {
-		lines = append(lines, fmt.Sprintf("Beginning %s into the start, the kernel recorded no activity of the pod for %s (%s of the start). Check "+
-			"image pulls, volume mounts and delays in the kubelet",
-			short(from), short(gap), share(gap)))
+		format := "Beginning %s into the start, the kernel recorded no activity of the pod for %s (%s of the start). Check image pulls, volume mounts and delays in the kubelet"
+		if isLoneContainer(c) {
+			format = "Beginning %s into the start, the kernel recorded no activity of the container for %s (%s of the start). Check for delays in the container engine"
+		}
+		lines = append(lines, fmt.Sprintf(format, short(from), short(gap), share(gap)))
 	}
 	return lines
 }

@@ -52,11 +52,11 @@ func allowBurst(f Finding) Recommendation {
 func removeLimit(f Finding, cores float64, peak *float64) Recommendation {
 	reason := "Without a limit, bursts can use idle CPU. On a busy node, the CPU request sets the container's share, but a small request can still mean long waits."
 	if f.CgroupPath != "" {
-		reason = "Without a limit, bursts can use idle CPU. On a busy node, the weight (CPUWeight in systemd) sets the service's share, but a small weight can still mean long waits."
+		reason = "Without a limit, bursts can use idle CPU. On a busy machine, the weight (CPUWeight in systemd) sets the service's share, but a small weight can still mean long waits."
 	}
 
 	if peak != nil {
-		reason += fmt.Sprintf(" The container may then use about %s instead of %s in its busiest period, which can delay neighbors on a full node.", limit.Format(*peak), limit.Format(cores))
+		reason += fmt.Sprintf(" The container may then use about %s instead of %s in its busiest period, which can delay neighbors on a full %s.", limit.Format(*peak), limit.Format(cores), f.wording("node", "machine"))
 	} else {
 		reason += " Keep the limit if neighbors need strict isolation."
 	}

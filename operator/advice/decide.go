@@ -21,6 +21,8 @@ const (
 	notKnownYet          origin = iota // there is no number, because the measurement is too short
 	currentLimitSuffices               // there is no number, because the current limit is enough
 	currentLimitUnknown                // there is no number, because the sender's number may be below the current limit
+	dockerMayReject                    // there is no number, because the machine may have too few CPUs for any higher limit
+	fromDocker                         // the highest limit that Docker is sure to accept
 	fromModel                          // the exporter's model
 	fromSender                         // a sender that has no result of the model
 	fromTotals                         // the counters of the measured window
@@ -114,7 +116,7 @@ func (f *Finding) decideLimit(replicas *limit.Decision) decision {
 	if replicas != nil {
 		d = decision{Decision: *replicas, origin: fromReplicas}
 	}
-	return f.keepWholeCPUs(d)
+	return f.keepWholeCPUs(f.capForDocker(d))
 }
 
 // decideFromEvidence returns the limit that the report recommends, and says how reliable that limit is.

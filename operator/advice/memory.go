@@ -38,7 +38,7 @@ func adviseOnMemory(f Finding) Advice {
 	kills := orZero(m.OOMKills)
 	limit := orZero(m.LimitBytes)
 	usedBytes := cmp.Or(orZero(m.ReportedBytes), orZero(m.WorkingSetBytes)) // Prefer the cluster's metrics to the kernel's value.
-	inPod := f.CgroupPath == ""
+	inPod := f.isInPod()
 	cause := m.Shortage().Clause(inPod)
 
 	a := Advice{Severity: Info}
@@ -96,6 +96,8 @@ func (a *Advice) addMemoryFixes(m evidence.Memory, inPod bool) {
 
 	var fix string
 	switch {
+	case scope == shortage.Node && !inPod:
+		fix = "Find out what uses the machine's memory. Limit that usage, or add memory."
 	case scope == shortage.Node:
 		fix = "Requests decide how many pods share a node and which are killed first (oom_score_adj). Request what the pods really use, or spread them."
 	case scope == shortage.Parent && inPod:
@@ -103,19 +105,19 @@ func (a *Advice) addMemoryFixes(m evidence.Memory, inPod bool) {
 	case scope == shortage.Parent:
 		fix = "Raise that limit, for example with MemoryMax of the systemd slice, or reduce the usage of the cgroups that share it."
 	default:
-		a.addContainerMemoryFixes(m)
+		a.addContainerMemoryFixes(m, inPod)
 		return
 	}
 
 	a.Recommendations = append(a.Recommendations, Recommendation{
-		Action:     ReviewResourceRequests,
+		Action:     memoryReviewAction(inPod),
 		Confidence: Medium,
 		Reason:     fmt.Sprintf("The container's own limit is not the cause, because %s. %s", scope.Clause(inPod), fix),
 	})
 }
 
 // addContainerMemoryFixes adds the recommendations about the container itself, and an insight if its memory leaks.
-func (a *Advice) addContainerMemoryFixes(m evidence.Memory) {
+func (a *Advice) addContainerMemoryFixes(m evidence.Memory, inPod bool) {
 	kills := orZero(m.OOMKills)
 	growth := orZero(m.GrowthBytesPerHour)
 	limit := orZero(m.LimitBytes)
@@ -132,7 +134,7 @@ func (a *Advice) addContainerMemoryFixes(m evidence.Memory) {
 	case limit > 0 && atOwnLimit:
 		a.Recommendations = append(a.Recommendations, increaseMemory(m, limit, kills))
 	default:
-		a.Recommendations = append(a.Recommendations, recommendFindingShortage(m, limit, kills))
+		a.Recommendations = append(a.Recommendations, recommendFindingShortage(m, limit, kills, inPod))
 		return
 	}
 
@@ -142,7 +144,7 @@ func (a *Advice) addContainerMemoryFixes(m evidence.Memory) {
 	if kills > 0 && peak > 0 && atOwnLimit {
 		peak = max(peak, limit)
 	}
-	if peak > 0 {
+	if peak > 0 && inPod {
 		a.Recommendations = append(a.Recommendations, Recommendation{
 			Action:         ReviewResourceRequests,
 			SuggestedValue: memoryQuantity(peak),
@@ -153,18 +155,27 @@ func (a *Advice) addContainerMemoryFixes(m evidence.Memory) {
 }
 
 // recommendFindingShortage has no value and no command, because a higher limit could make a full node worse.
-func recommendFindingShortage(m evidence.Memory, limit, kills float64) Recommendation {
+func recommendFindingShortage(m evidence.Memory, limit, kills float64, inPod bool) Recommendation {
 	check := "If the container reached a memory limit of its own, raise that limit."
 	if limit > 0 {
 		check = fmt.Sprintf("If the container's usage, including file cache, reached its limit of %s, raise that limit to %s.",
 			formatBytes(limit), increaseMemory(m, limit, kills).SuggestedValue)
 	}
 
-	return Recommendation{
-		Action:     ReviewResourceRequests,
-		Confidence: Low,
-		Reason:     "It is unknown whether the container, its pod or the node ran out of memory. " + check + " Otherwise, check the requests of the node's pods.",
+	reason := "It is unknown whether the container, its pod or the node ran out of memory. " + check + " Otherwise, check the requests of the node's pods."
+	if !inPod {
+		reason = "It is unknown whether the container, a parent cgroup or the machine ran out of memory. " + check + " Otherwise, check what uses the machine's memory."
 	}
+
+	return Recommendation{Action: memoryReviewAction(inPod), Confidence: Low, Reason: reason}
+}
+
+// memoryReviewAction returns the action for memory that others use too. Only pods have requests.
+func memoryReviewAction(inPod bool) string {
+	if inPod {
+		return ReviewResourceRequests
+	}
+	return reviewOtherWorkloads
 }
 
 // orZero returns 0 for an unknown or negative value.

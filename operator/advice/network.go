@@ -40,7 +40,7 @@ type networkIssue struct {
 // traffic comes first. The most severe issue determines the severity.
 func adviseOnNetwork(f Finding) Advice {
 	n := evidence.DecodeNetwork(f.Evidence.Values)
-	issues := networkIssues(n)
+	issues := f.networkIssues(n)
 	slices.SortStableFunc(issues, func(a, b networkIssue) int { return cmp.Compare(b.percent.Or(0), a.percent.Or(0)) })
 
 	a := Advice{Severity: Info}
@@ -89,7 +89,7 @@ func adviseOnNetwork(f Finding) Advice {
 
 // networkIssues returns every kind of issue, even if the issue did not occur. A percentage that was not reported
 // is computed from the counts.
-func networkIssues(n evidence.Network) []networkIssue {
+func (f *Finding) networkIssues(n evidence.Network) []networkIssue {
 	// percent returns count in percent of succeeded+restOfTotal. The result is unknown if succeeded is unknown.
 	percent := func(count, succeeded, restOfTotal evidence.Number) evidence.Number {
 		if !succeeded.Known() {
@@ -106,7 +106,9 @@ func networkIssues(n evidence.Network) []networkIssue {
 		fix: Recommendation{
 			Action:     CheckNetworkPath,
 			Confidence: Medium,
-			Reason:     "Segments or their acknowledgments are lost or arrive late. Look for drops on this node (node_network_*, tc -s qdisc), at the peer, and in between. An MTU that is too large for an overlay network loses only large packets. A throttled peer responds late, which also causes retransmits, so check the peer's findings too.",
+			Reason: "Segments or their acknowledgments are lost or arrive late. Look for drops on this " +
+				f.wording("node (node_network_*, tc -s qdisc)", "machine (ip -s link, tc -s qdisc)") +
+				", at the peer, and in between. An MTU that is too large for an overlay network loses only large packets. A throttled peer responds late, which also causes retransmits, so check the peer's findings too.",
 		},
 	}, {
 		percent:     n.OverflowPercent(),
@@ -116,7 +118,7 @@ func networkIssues(n evidence.Network) []networkIssue {
 		fix: Recommendation{
 			Action:     AcceptFaster,
 			Confidence: Medium,
-			Reason:     "If the process is stuck or short of CPU, fix that. Otherwise add replicas, or raise the listen() backlog.",
+			Reason:     "If the process is stuck or short of CPU, fix that. Otherwise add " + f.wording("replicas", "workers") + ", or raise the listen() backlog.",
 		},
 	}, {
 		percent: n.RefusedPercent.Else(percent(n.Refused, n.Connections, n.Refused)),
@@ -127,8 +129,8 @@ func networkIssues(n evidence.Network) []networkIssue {
 		fix: Recommendation{
 			Action:     CheckRefusedService,
 			Confidence: Medium,
-			Reason: "Nothing is listening at the destination, or a policy rejects the connection. Look for a Service without " +
-				"ready endpoints, a wrong port, or a dependency that is still starting.",
+			Reason: "Nothing is listening at the destination, or a policy rejects the connection. Look for " +
+				f.wording("a Service without ready endpoints", "a server that is down") + ", a wrong port, or a dependency that is still starting.",
 		},
 	}, {
 		percent:     n.DropPercent.Else(percent(n.Drops, n.SegmentsSent, n.SegmentsReceived.Plus(n.Drops))),
@@ -136,7 +138,7 @@ func networkIssues(n evidence.Network) []networkIssue {
 		text:        describeDropRate(n),
 		maxSeverity: maxDropSeverity(n),
 		detail:      listDropReasons(n.DropReasons),
-		fix:         recommendAgainstDrops(n.DropReasons),
+		fix:         f.recommendAgainstDrops(n.DropReasons),
 	}}
 }
 
@@ -173,7 +175,7 @@ func listDropReasons(reasons []evidence.DropReason) string {
 }
 
 // recommendAgainstDrops returns the recommendation for the most frequent drop reason, which is the first.
-func recommendAgainstDrops(reasons []evidence.DropReason) Recommendation {
+func (f *Finding) recommendAgainstDrops(reasons []evidence.DropReason) Recommendation {
 	if len(reasons) > 0 {
 		switch reasons[0].Name {
 		case "socket_rcvbuff", "socket_backlog", "proto_mem":
@@ -186,13 +188,15 @@ func recommendAgainstDrops(reasons []evidence.DropReason) Recommendation {
 			return Recommendation{
 				Action:     ReviewNetworkPolicy,
 				Confidence: Medium,
-				Reason:     "A filter drops the packets, which may be intended. Check the NetworkPolicies, iptables rules and CNI programs that apply to this pod.",
+				Reason: "A filter drops the packets, which may be intended. Check the " +
+					f.wording("NetworkPolicies, iptables rules and CNI programs that apply to this pod.", "machine's firewall rules, and IPAddressDeny in systemd."),
 			}
 		case "qdisc_drop", "full_ring", "cpu_backlog":
 			return Recommendation{
 				Action:     RaiseSendLimits,
 				Confidence: Medium,
-				Reason:     "A queue on the path is full. Look for a bandwidth limit (kubernetes.io/egress-bandwidth), a qdisc that is too short (tc -s qdisc), or a node that receives more than its CPUs can process (net.core.netdev_max_backlog).",
+				Reason: "A queue on the path is full. Look for a bandwidth limit" + f.wording(" (kubernetes.io/egress-bandwidth)", "") +
+					", a qdisc that is too short (tc -s qdisc), or a " + f.wording("node", "machine") + " that receives more than its CPUs can process (net.core.netdev_max_backlog).",
 			}
 		}
 	}

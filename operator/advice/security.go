@@ -109,8 +109,9 @@ func security(f Finding) Advice {
 		}
 	}
 	investigate := Recommendation{Action: InvestigateProcess, Confidence: High,
-		Reason: "First find out who started this process. Keep the pod running, and check the process and its parents, the " +
-			"image, and who has permission to exec into the pod."}
+		Reason: "First find out who started this process. " + f.wording(
+			"Keep the pod running, and check the process and its parents, the image, and who has permission to exec into the pod.",
+			"Keep the workload running, and check the process, its parents, and who has access to the machine.")}
 	isPod := f.Namespace != "" && f.CgroupPath == "" // The allow file applies only to pods.
 	if isPod && slices.Contains(events, "module_load") {
 		investigate.Reason += " " + howToAllowDriver(f.Namespace)
@@ -120,6 +121,11 @@ func security(f Finding) Advice {
 		investigate.SuggestedValue = event.Truncate(p.Comm, 64)
 	}
 	a.Recommendations = append(a.Recommendations, investigate)
+	if !f.isInPod() {
+		a.Recommendations = append(a.Recommendations, secureService(recommendations)...)
+		return a
+	}
+
 	a.Recommendations = append(a.Recommendations, recommendations...)
 	a.Recommendations = append(a.Recommendations, Recommendation{Action: AllowExpectedSecurityEvent, SuggestedValue: event.Truncate(strings.Join(events, ","), 64), Confidence: Low,
 		Reason: "If this activity is expected, add the pod's namespace and labels to the exporter's --security.allow-file. " +

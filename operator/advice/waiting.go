@@ -25,6 +25,9 @@ func adviseOnStarvation(f Finding) Advice {
 	wait := w.Percent.Or(0)
 	causes := f.Waiting()
 	a := Advice{Severity: Info, Insights: []string{describeWaiting(wait)}, Recommendations: recommendAgainstWaiting(causes)}
+	if !f.isInPod() {
+		a.Recommendations = []Recommendation{recommendAgainstServiceWaiting(causes)}
+	}
 	if causes.Measured() {
 		a.Insights = append(a.Insights, causes.Sentence())
 	}
@@ -38,7 +41,7 @@ func adviseOnStarvation(f Finding) Advice {
 		a.Recommendations = []Recommendation{{
 			Action:     ReduceParallelism,
 			Confidence: Low,
-			Reason:     "The container runs more threads at once than there are CPUs. If its work finishes in time, no action is needed. Otherwise, run fewer threads, or use a node with more CPUs.",
+			Reason:     "The container runs more threads at once than there are CPUs. If its work finishes in time, no action is needed. Otherwise, run fewer threads, or use a " + f.wording("node", "machine") + " with more CPUs.",
 		}}
 	case onlyRunsLonger && workload.IsBatch():
 		a.Severity = Info
@@ -158,6 +161,14 @@ func (f *Finding) addContention(c event.Contention) {
 // Neighbour returns the display name of a workload that took a container's CPU.
 func Neighbour(namespace, pod, container, name string) string {
 	return waiting.Subject{Namespace: namespace, Pod: pod, Container: container}.Name(name)
+}
+
+// recommendAgainstNeighbors applies if other workloads use the CPU that a throttled container could get.
+func (f *Finding) recommendAgainstNeighbors() Recommendation {
+	if f.isInPod() {
+		return recommendSpreading()
+	}
+	return Recommendation{Action: reviewOtherWorkloads, Confidence: Medium, Reason: "Other workloads on the machine use the CPU. Limit them, or move some to another machine."}
 }
 
 func recommendSpreading() Recommendation {

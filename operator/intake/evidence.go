@@ -21,6 +21,9 @@ import (
 // maxAlertContainers is the maximum number of findings that one alert can create.
 const maxAlertContainers = 32
 
+// maxMachineCPUs is the highest number of CPUs that Linux supports.
+const maxMachineCPUs = 8192
+
 func (a *alert) hasEvidence() bool { return strings.TrimSpace(a.Annotations["evidence"]) != "" }
 
 func (a *alert) hasThrottleRatio() bool {
@@ -78,6 +81,9 @@ func (a *alert) addEvidence(s *event.Signal) error {
 		RecommendedCPULimit: e.NeededCPULimitCores,
 		RecommendedIsStep:   e.RecommendedIsStep,
 		QueueSeconds:        e.QueueSeconds,
+	}
+	if e.NodeCPUs != nil {
+		s.CPU.NodeCPUs = new(uint64(*e.NodeCPUs))
 	}
 	s.CPU.DroppedDatagramsPerSecond = e.DroppedDatagramsPerSecond
 	addSensitiveHarm(s, e.AlertImpact)
@@ -184,6 +190,9 @@ func setValue(e *v1alpha1.WorkloadEvidence, name string, value float64) error {
 	case "reported_cores":
 		e.CPUUsageCores = rounded
 		return checkRange(value, 0, workload.MaxCores)
+	case "machine_cpus":
+		e.NodeCPUs = new(v1alpha1.Count(value))
+		return checkRange(value, 1, maxMachineCPUs)
 	case "throttled":
 		return setThrottling(e, value, time.Hour)
 	case "throttled_5m":

@@ -108,8 +108,8 @@ spec:
           .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
           .Labels.container | urlquery }}&viewPanel=31
         description: The OOM killer killed a process of the container during the last
-          10m. If that was a child process, the container does not restart, and the
-          pod may look healthy.
+          10m. If that was a child process, the container does not restart, and {{
+          if .Labels.pod }}the pod {{ end }}may look healthy.
         memory_limit_bytes: '{{ with printf "container:kernel_gossip_memory_limit_bytes:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }}{{ . | first | value | printf "%.0f" }}{{ end }}'

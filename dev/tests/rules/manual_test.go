@@ -35,10 +35,10 @@ func recommendedFiles(t *testing.T) []string {
 }
 
 // playRecommendedRules evaluates the set "workload", with one call of expose per minute.
-func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulation)) *simulation {
+func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulation), ownFiles ...string) *simulation {
 	t.Helper()
 	const stalenessMarkers = true
-	s := newSimulation(t, recommendedFiles(t), stalenessMarkers)
+	s := newSimulation(t, append(recommendedFiles(t), ownFiles...), stalenessMarkers)
 	for now := time.Duration(0); now <= end; now += minute {
 		s.set("exporter_build_info", 1)
 		expose(s)

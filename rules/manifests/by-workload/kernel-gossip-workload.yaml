@@ -479,8 +479,16 @@ spec:
           unless on (cluster, namespace, workload, workload_kind, container)
         (kernel_gossip_container_info{workload_kind!~"|Pod|StaticPod",exported_container="",exported_pod=""} and on (cluster, instance, namespace, pod, container) kernel_gossip_cpu_limit_inherited{exported_container="",exported_pod=""})
       record: workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d
-    - expr: max by (cluster, namespace, workload, workload_kind, container, budget,
-        source) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d)
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          last_over_time(kernel_gossip_container_info{workload_kind="Cgroup",workload=~`^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$`}[10m])
+            * on (cluster, instance) group_left ()
+          max by (cluster, instance) (last_over_time(kernel_gossip_node_cpus[10m]))
+        )
+          < on (cluster, namespace, workload, workload_kind, container) group_right ()
+        max by (cluster, namespace, workload, workload_kind, container, budget, source) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d)
+          or
+        max by (cluster, namespace, workload, workload_kind, container, budget, source) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d)
       record: workload:kernel_gossip_cpu_limit_enough_cores:max7d
   - interval: 3m
     name: kernel-gossip-workload-rest

@@ -196,6 +196,10 @@ spec:
               {{- if eq $e "recommended" "step" }}{{ $recommended = .Value }}{{ $isStep = eq $e "step" }}{{ end }}
             {{- end }}
           {{- end }}
+          {{- $docker := `^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
+          {{- $isDocker := match $docker $limited }}{{ $machineCPUs := 0.0 }}
+          {{- range $values }}{{ if eq .Labels.evidence "machine_cpus" }}{{ $machineCPUs = .Value }}{{ end }}{{ end }}
+          {{- if and $isDocker (not $machineCPUs) (gt $recommended 1.0) }}{{ $recommended = 1.0 }}{{ $isStep = true }}{{ end }}
           {{- $isHarmed := or $delay $dropped $restarted }}
           {{- $wasRaised := and $lowestLimit (gt $limit $lowestLimit) }}
           {{- if $worstValue }}
@@ -236,11 +240,13 @@ spec:
             {{- end }} {{ end -}}
           {{ if (eq $.Labels.workload_kind "Cgroup") }}{{- if gt $recommended $limit }}
             {{- $cores := printf "%.2f" $recommended }}
-            {{- $docker := `^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
+            {{- $podman := `^/(?:libpod_parent/libpod-|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?(?:libpod-|[^/]+[.]service/libpod-payload-))([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
             {{- $unit := `^/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*([A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*[.](?:service|slice|scope))$` }}
-            {{- if match $docker $limited }}{{ printf "If Compose manages the container, also set cpus: %.2f in the Compose file." $recommended }} On {{ .Labels.namespace }}, run: docker update --cpus={{ $cores }} {{ reReplaceAll $docker "$1" $limited }}
+            {{- if $isDocker }}{{ printf "If Compose manages the container, also set cpus: %.2f in the Compose file." $recommended }} On {{ .Labels.namespace }}, run: docker update --cpus={{ $cores }} {{ reReplaceAll $docker "$1" $limited }}
+            {{- else if match $podman $limited }}If Compose or a quadlet manages the container, also change the limit in that file. On {{ .Labels.namespace }}, run: podman update --cpus={{ $cores }} {{ reReplaceAll $podman "$1" $limited }}
             {{- else if match $unit $limited }}On {{ .Labels.namespace }}, run: systemctl set-property {{ reReplaceAll $unit "$1" $limited }} CPUQuota={{ reReplaceAll "^0[.]0*|[.]" "" $cores }}%
             {{- end }}
+          {{- else if and $isDocker $machineCPUs (ge $limit $machineCPUs) }}The limit already covers all CPUs of the machine, and Docker accepts no higher limit.
           {{- end }}{{ else }}{{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}{{ end }}
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
           or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})"
@@ -344,6 +350,10 @@ spec:
               {{- if eq $e "recommended" "step" }}{{ $recommended = .Value }}{{ $isStep = eq $e "step" }}{{ end }}
             {{- end }}
           {{- end }}
+          {{- $docker := `^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
+          {{- $isDocker := match $docker $limited }}{{ $machineCPUs := 0.0 }}
+          {{- range $values }}{{ if eq .Labels.evidence "machine_cpus" }}{{ $machineCPUs = .Value }}{{ end }}{{ end }}
+          {{- if and $isDocker (not $machineCPUs) (gt $recommended 1.0) }}{{ $recommended = 1.0 }}{{ $isStep = true }}{{ end }}
           {{- $isHarmed := or $delay $dropped $restarted }}
           {{- $wasRaised := and $lowestLimit (gt $limit $lowestLimit) }}
           {{- if $worstValue }}
@@ -384,11 +394,13 @@ spec:
             {{- end }} {{ end -}}
           {{ if (eq $.Labels.workload_kind "Cgroup") }}{{- if gt $recommended $limit }}
             {{- $cores := printf "%.2f" $recommended }}
-            {{- $docker := `^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
+            {{- $podman := `^/(?:libpod_parent/libpod-|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?(?:libpod-|[^/]+[.]service/libpod-payload-))([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
             {{- $unit := `^/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*([A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*[.](?:service|slice|scope))$` }}
-            {{- if match $docker $limited }}{{ printf "If Compose manages the container, also set cpus: %.2f in the Compose file." $recommended }} On {{ .Labels.namespace }}, run: docker update --cpus={{ $cores }} {{ reReplaceAll $docker "$1" $limited }}
+            {{- if $isDocker }}{{ printf "If Compose manages the container, also set cpus: %.2f in the Compose file." $recommended }} On {{ .Labels.namespace }}, run: docker update --cpus={{ $cores }} {{ reReplaceAll $docker "$1" $limited }}
+            {{- else if match $podman $limited }}If Compose or a quadlet manages the container, also change the limit in that file. On {{ .Labels.namespace }}, run: podman update --cpus={{ $cores }} {{ reReplaceAll $podman "$1" $limited }}
             {{- else if match $unit $limited }}On {{ .Labels.namespace }}, run: systemctl set-property {{ reReplaceAll $unit "$1" $limited }} CPUQuota={{ reReplaceAll "^0[.]0*|[.]" "" $cores }}%
             {{- end }}
+          {{- else if and $isDocker $machineCPUs (ge $limit $machineCPUs) }}The limit already covers all CPUs of the machine, and Docker accepts no higher limit.
           {{- end }}{{ else }}{{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}{{ end }}
         evidence: '{{ range $i, $v := printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])
           or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q})"
@@ -424,8 +436,9 @@ spec:
           }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} waited for a CPU
           for up to {{ .Value | printf "%.2g" | humanizePercentage }} of the time
           in which it had work. {{ end }} {{- end -}} The main cause was competition
-          for the node''s CPUs, not a CPU limit. {{ if (eq $.Labels.workload_kind
-          "Cgroup") }}If other services use those CPUs, limit them or raise this service''s
+          for the {{ if (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}node{{
+          end }}''s CPUs, not a CPU limit. {{ if (eq $.Labels.workload_kind "Cgroup")
+          }}If other services use those CPUs, limit them or raise this service''s
           CPU weight. {{- else }}If other pods use those CPUs, raise the CPU request
           or move the pod.{{ end }} {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
           .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+
@@ -468,11 +481,11 @@ spec:
           }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} dropped up to {{
           .Value | printf "%.2g" | humanizePercentage }} of its incoming connections.
           {{ end }} {{- end -}} Connections arrived faster than the server accepted
-          them. Unless the workload is short of CPU or memory, raise its listen backlog
-          or add replicas. {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+
-          -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target
-          }}{{ end }}'
+          them. Unless the workload is short of CPU or memory, raise its listen backlog{{
+          if (eq $.Labels.workload_kind "Cgroup") }}{{ else }} or add replicas{{ end
+          }}. {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload
+          .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$"
+          $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDroppingConnections.md
         summary: '{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.workload
           | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container
@@ -558,9 +571,10 @@ spec:
           "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with .Labels.container
           }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} tried to load a kernel
           module, or to write release_agent or core_pattern. {{ end }} {{- end -}}
-          Such an action can take over the node. If it is unexpected, isolate the
-          {{ if (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}pod{{ end
-          }} and follow the runbook. {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
+          Such an action can take over the {{ if (eq $.Labels.workload_kind "Cgroup")
+          }}machine{{ else }}node{{ end }}. If it is unexpected, isolate the {{ if
+          (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}pod{{ end }} and
+          follow the runbook. {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
           .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+
           -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target
           }}{{ end }}'
@@ -665,6 +679,12 @@ spec:
               max_over_time(workload:kernel_gossip_harm:max{evidence="work_delayed"}[30m])
             )
           , 0.01), "evidence", "queued", "", "")
+            or
+          label_replace(max by (cluster, namespace, workload, workload_kind, container) (
+            last_over_time(kernel_gossip_container_info{workload_kind="Cgroup",workload=~`^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$`}[10m])
+              * on (cluster, instance) group_left ()
+            max by (cluster, instance) (last_over_time(kernel_gossip_node_cpus[10m]))
+          ), "evidence", "machine_cpus", "", "")
         )
       record: workload:kernel_gossip_cpu_limit_evidence:max
     - expr: |

@@ -269,8 +269,8 @@ spec:
           .Labels.container | urlquery }}&viewPanel=14
         description: Threads of the container waited for a CPU for {{ $value | humanizePercentage
           }} of the time in which they were runnable during the last 5m. The CPU limit
-          is not the main cause. The node probably has more work than CPUs.{{ with
-          printf "100 * container:kernel_gossip_cpu_wait_by_most:ratio_rate5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          is not the main cause. The {{ if .Labels.pod }}node{{ else }}machine{{ end
+          }} probably has more work than CPUs.{{ with printf "100 * container:kernel_gossip_cpu_wait_by_most:ratio_rate5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
           .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
           | query }} The largest CPU consumer during the waits was {{ with first .
           }}{{ if .Labels.by_pod }}{{ .Labels.by_namespace }}/{{ .Labels.by_pod }}/{{
