@@ -45,17 +45,20 @@ func TestPorts(t *testing.T) {
 		before       string
 		operator     int
 		exporterFlag string
+		isUpgrade    bool
 		says         string
 	}{
 		"without a setting":            {operator: 8080},
 		"with the guide's setting":     {before: "select_port 9956; listen 8080", operator: 9956},
 		"with a quoted setting":        {before: `select_port '"9100"'`, operator: 9100},
-		"beside an application":        {before: "listen 8080", operator: 9956, says: "Port 8080 is in use, so the operator listens on 127.0.0.1:9956"},
+		"with blanks":                  {before: "echo 'KERNEL_GOSSIP_OPERATOR_PORT = 9100' >/etc/default/kernel-gossip", operator: 9100},
+		"with export":                  {before: "echo 'export KERNEL_GOSSIP_OPERATOR_PORT=9100' >/etc/default/kernel-gossip", operator: 9100},
+		"beside an application":        {before: "listen 8080", operator: 9956, says: "Port 8080 is in use"},
 		"beside an IPv6 application":   {before: "listen 8080 ::", operator: 9956, says: "Port 8080 is in use"},
-		"with several ports in use":    {before: "listen 8080; listen 9956", operator: 9957, says: "listens on 127.0.0.1:9957"},
+		"with several ports in use":    {before: "listen 8080; listen 9956", operator: 9957, says: "Port 8080 is in use"},
 		"with the selected one in use": {before: "select_port 9956; listen 9956", operator: 9957, says: "Port 9956 is in use"},
 		"with the exporter's in use": {
-			before: "select_port 9956; listen 9955", operator: 9956, exporterFlag: "--web.listen-address=:9957 ", says: "the exporter listens on port 9957",
+			before: "select_port 9956; listen 9955", operator: 9956, exporterFlag: "--web.listen-address=:9957 ", says: "The exporter listens on port 9957",
 		},
 		"after a corrected setting": {
 			before: "select_port http; dpkg -i new.deb || select_port 9100", operator: 9100, says: "must be a port from 1024 to 65535",
@@ -65,11 +68,11 @@ func TestPorts(t *testing.T) {
 		},
 
 		// In an upgrade, the program that listens is the running operator.
-		"an upgrade from a release":   {before: "install_released; listen 8080", operator: 8080},
-		"an upgrade with own flags":   {before: "install_released; sed -i s/:8080/:7000/ /etc/default/kernel-gossip-*", operator: 7000},
-		"an upgrade with the setting": {before: "install_released; select_port 9956", operator: 8080, says: "The operator keeps port 8080"},
-		"a later upgrade":             {before: "listen 8080; dpkg -i new.deb >/dev/null; listen 9956", operator: 9956},
-		"a reinstallation":            {before: "select_port 9956; dpkg -i new.deb; dpkg -r kernel-gossip", operator: 9956},
+		"an upgrade from a release":   {isUpgrade: true, before: "install_released; listen 8080", operator: 8080},
+		"an upgrade with own flags":   {isUpgrade: true, before: "install_released; sed -i s/:8080/:7000/ /etc/default/kernel-gossip-*", operator: 7000},
+		"an upgrade with the setting": {isUpgrade: true, before: "install_released; select_port 9956", operator: 8080, says: "The operator keeps port 8080"},
+		"a later upgrade":             {isUpgrade: true, before: "listen 8080; dpkg -i new.deb >/dev/null; listen 9956", operator: 9956},
+		"a reinstallation":            {isUpgrade: true, before: "select_port 9956; dpkg -i new.deb; dpkg -r kernel-gossip", operator: 9956},
 	} {
 		t.Run(name, func(t *testing.T) {
 			script := portHelpers + c.before + `
@@ -83,8 +86,11 @@ dpkg --purge kernel-gossip
 
 			assert.Contains(t, string(out), fmt.Sprintf(`ARGS="%s--whisper.url=http://127.0.0.1:%d"`, c.exporterFlag, c.operator))
 			assert.Contains(t, string(out), fmt.Sprintf(`--web.listen-address=127.0.0.1:%d"`, c.operator))
+			if !c.isUpgrade {
+				assert.Contains(t, string(out), fmt.Sprintf("and the operator on port %d.", c.operator))
+			}
 			if c.says == "" {
-				assert.NotRegexp(t, `(?m)^kernel-gossip: `, string(out))
+				assert.NotRegexp(t, `(?m)^kernel-gossip: (Port|To|The operator keeps)`, string(out))
 			}
 			assert.Contains(t, string(out), c.says)
 		})

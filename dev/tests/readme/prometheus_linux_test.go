@@ -17,7 +17,7 @@ import (
 func TestPrometheusLoadsTheConfigurationOfASingleMachine(t *testing.T) {
 	blocks, err := scenario.Blocks(root, "docs/install.md", "A single machine", "yaml")
 	require.NoError(t, err)
-	require.Len(t, blocks, 1)
+	require.NotEmpty(t, blocks)
 
 	checkout, err := filepath.Abs(root)
 	require.NoError(t, err)

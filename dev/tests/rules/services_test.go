@@ -1,6 +1,8 @@
 package rules_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,9 +15,21 @@ import (
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/service"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
+
+// readMachineExamples returns the guide's prometheus.yml, and its rule file for a consumer.
+func readMachineExamples(t *testing.T) []string {
+	t.Helper()
+	blocks, err := scenario.Blocks("../../..", "docs/install.md", "A single machine", "yaml")
+	require.NoError(t, err)
+	require.Len(t, blocks, 2)
+
+	return blocks
+}
 
 // readGuidesRelabelings returns the relabelings of the scrape job for a single machine.
 func readGuidesRelabelings(t *testing.T) []*relabel.Config {
@@ -25,7 +39,7 @@ func readGuidesRelabelings(t *testing.T) []*relabel.Config {
 			Relabelings []*relabel.Config `yaml:"metric_relabel_configs"`
 		} `yaml:"scrape_configs"`
 	}
-	require.NoError(t, yaml.Unmarshal([]byte(readExample(t, "docs/install.md", "A single machine", "yaml")), &config))
+	require.NoError(t, yaml.Unmarshal([]byte(readMachineExamples(t)[0]), &config))
 	require.Len(t, config.Jobs, 1)
 
 	for _, r := range config.Jobs[0].Relabelings {
@@ -40,12 +54,22 @@ type hostCgroup struct {
 	serves        bool
 	harms         []harm
 	unlimited     bool
+	cpus          float64            // of the machine; 0 if unknown
+	gauges        map[string]float64 // further or other values, by metric
 }
 
 // scrapeCgroup adds the series of a replica, with the labels that the exporter and the relabelings give to a cgroup.
 func (s *simulation) scrapeCgroup(c hostCgroup, relabelings []*relabel.Config) {
+	if c.cpus > 0 {
+		s.set("node_cpus", c.cpus, "instance", c.machine+":9955")
+	}
+
 	oneMinute := simulation{current: map[string]promql.Sample{}}
-	oneMinute.scrape(replica{serves: c.serves, harms: c.harms}, minute)
+	r := replica{serves: c.serves, harms: c.harms}
+	oneMinute.scrape(r, minute)
+	for metric, value := range c.gauges {
+		oneMinute.set(metric, value, r.labels()...)
+	}
 
 	for _, sample := range oneMinute.current {
 		name := strings.TrimPrefix(sample.Metric.Get(model.MetricNameLabel), "kernel_gossip_")
@@ -71,10 +95,15 @@ func (s *simulation) scrapeCgroup(c hostCgroup, relabelings []*relabel.Config) {
 func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 	delayed := []harm{requestsDelayed}
 	container := "/system.slice/docker-0123456789ab" + strings.Repeat("c", 52) + ".scope"
+	podman := "/machine.slice/libpod-ba9876543210" + strings.Repeat("c", 52) + ".scope"
 	const tunnel = `/system.slice/system-openvpn\x2dserver.slice/openvpn-server@a.service`
 	cgroups := []hostCgroup{
 		{machine: "web1", path: "/system.slice/web.service", serves: true, harms: delayed},
-		{machine: "web1", path: container, serves: true, harms: delayed},
+		{machine: "web1", path: container, serves: true, harms: delayed, cpus: 2},
+		{machine: "web1", path: podman, serves: true, harms: delayed},
+		{machine: "small", path: container, serves: true, harms: delayed, cpus: 1},
+		{machine: "small", path: "/system.slice/web.service", serves: true, harms: delayed},
+		{machine: "unknown", path: container, serves: true, harms: delayed},
 		{machine: "web1", path: tunnel, serves: true, harms: delayed},
 		{machine: "web1", path: "/$(reboot).service", serves: true, harms: delayed},
 		{machine: "web1", path: "/apps.slice/apps-a.slice/api.service", serves: true, harms: delayed, unlimited: true},
@@ -96,7 +125,7 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 	bySummary := map[string]*promrules.Alert{}
 	for _, alert := range s.listFiring() {
 		bySummary[alert.Annotations.Get("summary")] = alert
-		assert.NotRegexp(t, `(?i)kubectl|\bpods?\b`, alert.Annotations.Get("description"))
+		assert.NotRegexp(t, `(?i)kubectl|\b(pods?|nodes?)\b`, alert.Annotations.Get("description"))
 	}
 
 	const harmed = " on web1 was harmed by its CPU limit."
@@ -106,6 +135,11 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		"openvpn-server@a.service" + harmed: {"150ms", tunnel, "systemctl set-property openvpn-server@a.service CPUQuota=110%"},
 		"$(reboot).service" + harmed:        {"about 1100m", "/$(reboot).service", ""},
 		"api.service" + harmed:              {"apps.slice's CPU limit of 500m.", "/apps.slice", "systemctl set-property apps.slice CPUQuota=110%"},
+		"Container ba9876543210" + harmed:   {"quadlet", podman, "podman update --cpus=1.10 ba9876543210"},
+
+		"Container 0123456789ab on small was harmed by its CPU limit.":   {"about 1000m. If Compose", container, "docker update --cpus=1.00 0123456789ab"},
+		"Container 0123456789ab on unknown was harmed by its CPU limit.": {"Try a CPU limit of about 1000m", container, "docker update --cpus=1.00 0123456789ab"},
+		"web.service on small was harmed by its CPU limit.":              {"about 1100m", "/system.slice/web.service", "systemctl set-property web.service CPUQuota=110%"},
 
 		"starved.service on web1 waited for a CPU.":                      {says: "CPU weight"},
 		"leak.service on web1 was stalled on memory or had an OOM kill.": {says: "leak.service waited for memory"},
@@ -118,7 +152,8 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		description := alert.Annotations.Get("description")
 		t.Log(description)
 
-		_, command, _ := strings.Cut(description, "On web1, run: ")
+		machine := alert.Labels.Get("namespace")
+		_, command, _ := strings.Cut(description, "On "+machine+", run: ")
 		assert.Equal(t, want.command, command, summary)
 		assert.Contains(t, description, want.says)
 		if want.limited == "" {
@@ -126,9 +161,38 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		}
 
 		signal := deliver(t, alert)
-		assert.Equal(t, event.HostPod("web1", want.limited), signal.PodName, summary)
+		assert.Equal(t, event.HostPod(machine, want.limited), signal.PodName, summary)
 		recommendations := advice.For(advice.Of(signal)).Recommendations
 		require.NotEmpty(t, recommendations, summary)
 		assert.Equal(t, want.command, recommendations[0].Command, summary)
 	}
+}
+
+func TestDockerContainerWithTheWholeMachine(t *testing.T) {
+	container := hostCgroup{
+		machine: "web1", path: "/docker/" + strings.Repeat("c", 64), serves: true, harms: []harm{requestsDelayed}, cpus: 2,
+		gauges: map[string]float64{"cpu_limit_cores": 2, "cpu_recommended_limit_cores": 4.2},
+	}
+	relabelings := readGuidesRelabelings(t)
+	s := playRecommendedRules(t, 25*minute, func(s *simulation) { s.scrapeCgroup(container, relabelings) })
+
+	require.Len(t, s.listFiring(), 1)
+	description := s.listFiring()[0].Annotations.Get("description")
+	assert.True(t, strings.HasSuffix(description, "CPU limit of 2000m. "+service.WholeMachine+"."), description)
+}
+
+func TestGuidesRuleGivesAConsumerTheWarning(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "sensitive.rules.yml")
+	require.NoError(t, os.WriteFile(file, []byte(readMachineExamples(t)[1]), 0o600))
+	relabelings := readGuidesRelabelings(t)
+	queued := map[string]float64{"cpu_throttle_queue_seconds": 0.5}
+
+	s := playRecommendedRules(t, 25*minute, func(s *simulation) {
+		for _, path := range []string{"/system.slice/consumer.service", "/system.slice/backup.service"} {
+			s.scrapeCgroup(hostCgroup{machine: "web1", path: path, gauges: queued}, relabelings)
+		}
+	}, file)
+
+	require.Len(t, s.listFiring(), 1)
+	assert.Equal(t, "consumer.service on web1 was harmed by its CPU limit.", s.listFiring()[0].Annotations.Get("summary"))
 }
