@@ -42,11 +42,12 @@ jobs:
         shard: [""]
         exclude:
           - part: ${{ inputs.full && 'kernels' || 'builds' }}
-        # Most boots are emulated, so the full run divides them among four jobs.
+        # Most boots are emulated, so the full run divides them among four jobs. Only the full run has the part machine.
         include: >-
           ${{ fromJSON(inputs.full && '[
           {"part": "kernels", "shard": "1/4"}, {"part": "kernels", "shard": "2/4"},
-          {"part": "kernels", "shard": "3/4"}, {"part": "kernels", "shard": "4/4"}
+          {"part": "kernels", "shard": "3/4"}, {"part": "kernels", "shard": "4/4"},
+          {"part": "machine"}
           ]' || '[{"part": "kernels"}]') }}
     env:
       SHARD: ${{ matrix.shard }}

@@ -1,7 +1,6 @@
 // Package install runs the commands of README.md and the installation page exactly as written. The
-// commands run on a throwaway copy of this machine. Commands that need systemd run in a virtual
-// machine. The test serves stand-ins for GitHub and the registries. Run it with `make
-// install-commands`.
+// commands run on a throwaway copy of this machine. The test serves stand-ins for GitHub and the
+// registries. Run it with `make install-commands`.
 package install
 
 import (
@@ -101,6 +100,8 @@ func steps() []step {
 			{"", "kubectl gossip show", ""},
 			{"", "kubectl gossip patch", "kubectl patch deployment web --patch-file cpu-limit.yaml && kubectl get deployment web -o yaml | grep 'cpu: 1100m'"},
 
+			{"", "curl -fLO", ""},
+			{"", "sudo apt install ./kernel-gossip", "dpkg-query -W kernel-gossip | grep -F $RELEASE && dpkg --purge kernel-gossip"},
 			{"rm -f bin/*.deb", "make deb", ""},
 			{"", "sudo apt install ./bin/kernel-gossip_*.deb", "dpkg-query -W kernel-gossip"},
 			{
@@ -116,6 +117,7 @@ func steps() []step {
 func elsewhere() map[string]string {
 	const cluster, signed = "make e2e runs it, in a cluster with nodes", "only the workflow of a real release signs, because signatures go to public logs"
 	const source = "TestInstallFromSource runs it"
+	const systemd = "make test-machine runs it"
 	const readme = "TestOnlyTheExporter runs it"
 	return map[string]string{
 		"kubectl -n kernel-gossip-node exec":    cluster,
@@ -128,7 +130,11 @@ func elsewhere() map[string]string {
 		"make run-exporter":                     readme,
 		"make run-sample":                       readme,
 		"curl -s localhost:9955":                readme,
-		"docker compose":                        "TestCompose in packaging runs it",
+		"docker compose":                        systemd,
+		"echo KERNEL_GOSSIP_":                   systemd,
+		"sudo kernel-gossip-exporter":           systemd,
+		"systemctl status":                      systemd,
+		"sudo apt purge":                        systemd,
 		"make try":                              source,
 		"make test":                             ".ci/run runs it",
 		"cosign verify":                         signed,
@@ -160,7 +166,7 @@ func commands(t *testing.T) []string {
 func TestEachCommandHasItsStep(t *testing.T) {
 	lines := commands(t)
 	known := elsewhere()
-	for _, s := range append(steps(), singleMachine()...) {
+	for _, s := range steps() {
 		known[s.command] = ""
 	}
 	rest := slices.Clone(lines)
@@ -223,19 +229,12 @@ func serve(t *testing.T) {
 	}()
 }
 
-// shell is a command line that runs a script, which is appended as the last argument.
-type shell []string
-
-// here returns a shell on the throwaway copy of this machine.
-func here() shell { return shell{"bash", "-c"} }
-
-// run runs scripts one after the other, and returns their output. The working directory is the
-// repository, or root's home directory in the virtual machine.
-func (s shell) run(t *testing.T, scripts ...string) string {
+// run runs scripts one after the other, and returns their output. The working directory is the repository.
+func run(t *testing.T, scripts ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, s[0], append(s[1:len(s):len(s)], helpers+strings.Join(scripts, "\n"))...)
+	cmd := exec.CommandContext(ctx, "bash", "-c", helpers+strings.Join(scripts, "\n"))
 	cmd.Dir, cmd.WaitDelay = root, 10*time.Second
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -255,11 +254,11 @@ func TestCommands(t *testing.T) {
 	require.NoError(t, manager.Start())
 	t.Cleanup(func() { _ = manager.Wait() }) // The process is killed when the test's context ends.
 
-	here().each(t, steps())
+	runSteps(t, steps())
 }
 
-// each runs the command of each step.
-func (s shell) each(t *testing.T, steps []step) {
+// runSteps runs the command of each step.
+func runSteps(t *testing.T, steps []step) {
 	t.Helper()
 	lines := commands(t)
 	install := find(t, lines, "helm install kernel-gossip oci://ghcr.io")
@@ -272,12 +271,12 @@ func (s shell) each(t *testing.T, steps []step) {
 		line = replace(line)
 		ok := t.Run(line, func(t *testing.T) {
 			if step.before != "" {
-				s.run(t, replace(step.before))
+				run(t, replace(step.before))
 			}
 			if strings.Contains(line, " &\n") {
 				line += " &" // Run the last command in the background too.
 			}
-			t.Logf("$ %s\n%s", line, s.run(t, line, step.after))
+			t.Logf("$ %s\n%s", line, run(t, line, step.after))
 		})
 		require.True(t, ok)
 	}

@@ -68,7 +68,7 @@ func TestInstallFromSource(t *testing.T) {
 	t.Setenv("KUBECONFIG", os.DevNull)
 	t.Setenv("DOCKER_CONFIG", work)
 	t.Setenv("MAKEFLAGS", "") // The options of an outer make must not reach `make try`.
-	here().run(t, publish)
+	run(t, publish)
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(work, "gitconfig"))
 	t.Setenv("GIT_ALLOW_PROTOCOL", "file")
 
@@ -77,7 +77,7 @@ func TestInstallFromSource(t *testing.T) {
 		require.NoError(t, err)
 		block := regexp.MustCompile("(?s)```sh\n(.*?)```").FindStringSubmatch(string(page))
 		require.NotNil(t, block, "the tutorial has no installation commands")
-		out := here().run(t, clone, block[1], "command -v kubectl-gossip", "kubectl-gossip version", "make try-clean", `cat "$WORK/tools/calls"`)
+		out := run(t, clone, block[1], "command -v kubectl-gossip", "kubectl-gossip version", "make try-clean", `cat "$WORK/tools/calls"`)
 		assert.NotContains(t, out, "set resources", "the reader applies the fix")
 		assert.Contains(t, out, filepath.Join(gopath, "bin", "kubectl-gossip"))
 		assert.Regexp(t, `(?s)kind load [^\n]*exporter.tar.*sample.tar.*helm install kernel-gossip .*helm uninstall kernel-gossip `, out)
@@ -86,7 +86,7 @@ func TestInstallFromSource(t *testing.T) {
 	t.Run("registry", func(t *testing.T) {
 		server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 		defer server.Close()
-		out := here().run(t, `cd "$WORK/kernel-gossip"`, "make try REGISTRY="+server.Listener.Addr().String()+"/team")
+		out := run(t, `cd "$WORK/kernel-gossip"`, "make try REGISTRY="+server.Listener.Addr().String()+"/team")
 		assert.Contains(t, out, "went from 2.3 s to 46 ms")
 		for _, program := range []string{"exporter", "operator", "sample"} {
 			response, err := server.Client().Get(server.URL + "/v2/team/kernel-gossip-" + program + "/manifests/try")
@@ -102,6 +102,6 @@ func TestInstallFromSource(t *testing.T) {
 		const isolate = `export GOPROXY="file://$GOMODCACHE/cache/download,$(go env GOPROXY)" GOMODCACHE=$WORK/modules GOBIN=$WORK/latest
 export GOPRIVATE=github.com/kernel-gossip/kernel-gossip GOSUMDB=off GOTOOLCHAIN=local GOFLAGS="$(go env GOFLAGS) -modcacherw"`
 		line := find(t, commands(t), "go install github.com/")
-		assert.Contains(t, here().run(t, isolate, `cd "$WORK"`, line, `"$GOBIN/kubectl-gossip" version`), "v0.0.0-")
+		assert.Contains(t, run(t, isolate, `cd "$WORK"`, line, `"$GOBIN/kubectl-gossip" version`), "v0.0.0-")
 	})
 }
