@@ -27,6 +27,6 @@ func TestAMeasuredFixComesBeforeTheCommand(t *testing.T) {
 	w.Status.Recommendations = []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "950m", Command: "kubectl patch"}}
 
 	_, page := get(t, Config{}, "", store.Findings{Whispers: []*v1alpha1.KernelWhisper{w}})
-	assert.Regexp(t, `(?s)(?i:check) the heap size.*to 950m.*Try first:</b> [^<]*86%.*<pre>kubectl patch`, page)
+	assert.Regexp(t, `(?s)(?i:check) the heap size.*to 950m.*Try first:</b> [^<]*86%.*Or raise the limit:</p><pre>kubectl patch`, page)
 	assert.NotContains(t, page, "Or try")
 }
