@@ -697,12 +697,13 @@ spec:
             or max_over_time(workload:kernel_gossip_harm:max{evidence=~"oom_killed|accept_queue_full|starved|memory_stalled"}[30m])
             or max_over_time(workload:kernel_gossip_impact:max{harm="now",evidence=~"datagrams_dropped|sensitive_.+",workload_kind=~"Pod|StaticPod"}[30m])
         )
-          # Harm that needs the annotation ends with it.
-          unless on (cluster, namespace, workload, workload_kind, evidence)
+          # Harm that needs the annotation ends when the annotation no longer covers its container. A pod-level limit
+          # has no container name, and is covered with any of its containers.
+          unless on (cluster, namespace, workload, workload_kind, container, evidence)
         (
-          group by (cluster, namespace, workload, workload_kind, container, evidence) (last_over_time(workload:kernel_gossip_sensitive_harm:max[1d]))
-            unless on (cluster, namespace, workload, workload_kind)
-          last_over_time(container:kernel_gossip_latency_sensitive:info[5m])
+          (group by (cluster, namespace, workload, workload_kind, container, evidence) (last_over_time(workload:kernel_gossip_sensitive_harm:max[1d])) or group by (cluster, namespace, workload, workload_kind, evidence) (last_over_time(workload:kernel_gossip_sensitive_harm:max[1d])))
+            unless on (cluster, namespace, workload, workload_kind, container)
+          (group by (cluster, namespace, workload, workload_kind, container) (last_over_time(container:kernel_gossip_latency_sensitive:info[5m])) or group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_latency_sensitive:info[5m])))
         )
       labels:
         harm: past
