@@ -220,6 +220,9 @@ func (l *limit) Title() string {
 	return summary.Marked(l.Unverified, l.LimitHeadline())
 }
 
+// IsCgroup reports whether the limit belongs to a service or a container outside of pods.
+func (l *limit) IsCgroup() bool { return l.Kind == summary.CgroupKind }
+
 // Throttling describes the share of throttled periods and the number of pods.
 func (l *limit) Throttling() string {
 	share := l.Columns().Throttled
@@ -228,9 +231,9 @@ func (l *limit) Throttling() string {
 	}
 
 	text := share + " of periods"
-	switch pods := l.PodsCell(); pods {
-	case "", "0":
-	case "1":
+	switch pods := l.PodsCell(); {
+	case pods == "", pods == "0", l.IsCgroup():
+	case pods == "1":
 		text += ", 1 pod"
 	default:
 		text += ", " + pods + " pods"

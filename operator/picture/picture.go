@@ -72,7 +72,7 @@ func SVG(b *v1alpha1.PodBirthCertificate) []byte {
 	var out canvas
 	fmt.Fprintf(&out.b, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %.0f %.0f" width="%.0f" height="%.0f" role="img" aria-labelledby="t d">`+"\n", pageWidth, height, pageWidth, height)
 	out.b.WriteString(`<title id="t">`)
-	out.escape("Start of pod " + b.Namespace + "/" + b.Spec.PodName)
+	out.escape("Start of " + b.Namespace + "/" + b.Spec.PodName)
 	out.b.WriteString("</title>\n<desc id=\"d\">")
 	out.escape(description(&b.Spec))
 	out.b.WriteString("</desc>\n<style>" + style + "</style>\n")
@@ -439,7 +439,7 @@ func (d *drawing) drawFacts() {
 	if s := d.spec.SharedWork; s != nil && s.Syscalls > 0 {
 		text := number(s.Syscalls) + " syscalls by daemons, not included in the totals above"
 		if s.Births != nil && *s.Births > 1 {
-			text += fmt.Sprintf(", shared by %d pods that were starting", *s.Births)
+			text += fmt.Sprintf(", shared by %d starts", *s.Births)
 		}
 		lines = append(lines, [2]string{"Shared work", text})
 	}

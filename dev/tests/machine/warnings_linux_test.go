@@ -121,6 +121,12 @@ func (m *machine) testWarnings(t *testing.T, servers []server) {
 		assert.NotRegexp(t, aboutKubernetes, fmt.Sprint(k.Spec.Insights, k.Status.Recommendations))
 	}
 
+	for _, page := range []string{"9956/whispers/", "9955/container?container=/system.slice/web.service"} {
+		text := m.run(t, "curl -fsS 'http://127.0.0.1:"+page+"' | sed 's/<footer>.*//; s/<[^>]*>/ /g'")
+		assert.Contains(t, text, "web.service")
+		assert.NotRegexp(t, aboutKubernetes, text)
+	}
+
 	for _, s := range servers {
 		t.Run(s.name, func(t *testing.T) {
 			i := slices.IndexFunc(findings, func(k v1alpha1.KernelWhisper) bool {

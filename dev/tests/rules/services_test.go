@@ -96,12 +96,13 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 	delayed := []harm{requestsDelayed}
 	container := "/system.slice/docker-0123456789ab" + strings.Repeat("c", 52) + ".scope"
 	podman := "/machine.slice/libpod-ba9876543210" + strings.Repeat("c", 52) + ".scope"
+	isStep := map[string]float64{"cpu_recommended_limit_is_step": 1}
 	const tunnel = `/system.slice/system-openvpn\x2dserver.slice/openvpn-server@a.service`
 	cgroups := []hostCgroup{
 		{machine: "web1", path: "/system.slice/web.service", serves: true, harms: delayed},
 		{machine: "web1", path: container, serves: true, harms: delayed, cpus: 2},
 		{machine: "web1", path: podman, serves: true, harms: delayed},
-		{machine: "small", path: container, serves: true, harms: delayed, cpus: 1},
+		{machine: "small", path: container, serves: true, harms: delayed, cpus: 1, gauges: isStep},
 		{machine: "small", path: "/system.slice/web.service", serves: true, harms: delayed},
 		{machine: "unknown", path: container, serves: true, harms: delayed},
 		{machine: "web1", path: tunnel, serves: true, harms: delayed},
@@ -137,7 +138,7 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		"api.service" + harmed:              {"apps.slice's CPU limit of 500m.", "/apps.slice", "systemctl set-property apps.slice CPUQuota=110%"},
 		"Container ba9876543210" + harmed:   {"quadlet", podman, "podman update --cpus=1.10 ba9876543210"},
 
-		"Container 0123456789ab on small was harmed by its CPU limit.":   {"about 1000m. If Compose", container, "docker update --cpus=1.00 0123456789ab"},
+		"Container 0123456789ab on small was harmed by its CPU limit.":   {"Set a CPU limit of about 1000m. If Compose", container, "docker update --cpus=1.00 0123456789ab"},
 		"Container 0123456789ab on unknown was harmed by its CPU limit.": {"Try a CPU limit of about 1000m", container, "docker update --cpus=1.00 0123456789ab"},
 		"web.service on small was harmed by its CPU limit.":              {"about 1100m", "/system.slice/web.service", "systemctl set-property web.service CPUQuota=110%"},
 
