@@ -37,6 +37,7 @@ type answer struct {
 
 	fired      map[string]time.Time // by alert
 	limitCores float64              // 0 if Prometheus states no higher limit
+	limitSince time.Time
 }
 
 func TestRecordedWarnings(t *testing.T) {
@@ -47,7 +48,7 @@ func TestRecordedWarnings(t *testing.T) {
 
 		rows := map[string]recorded.Cells{}
 		for _, a := range replay(t, tape) {
-			a.check(t)
+			a.check(t, *asLive)
 			rows[a.String()] = recorded.Cells{"warning": a.describeWarnings(), "Prometheus's limit": a.describeLimit()}
 		}
 
@@ -56,13 +57,13 @@ func TestRecordedWarnings(t *testing.T) {
 }
 
 // check does not read the table, so -update can't hide its failures.
-func (a answer) check(t assert.TestingT) {
+func (a answer) check(t assert.TestingT, asLive bool) {
 	if a.HarmedBy == "" {
 		assert.Empty(t, a.fired, "%s is healthy, but gets a warning", a)
 	}
 	a.CheckLimit(t, a.limitCores)
 
-	if *asLive {
+	if asLive {
 		for _, alert := range a.listAlerts() {
 			assert.False(t, a.differsFromLive(alert), "%s: %s", a, a.describeWarning(alert))
 		}
@@ -133,6 +134,9 @@ func (a answer) describeLimit() string {
 	text := limit.Format(a.limitCores)
 	if size, isKnown := a.SizeOf(a.limitCores); isKnown {
 		text += fmt.Sprintf(" (×%.1f)", size)
+	}
+	if warned, hasFired := a.fired[recorded.HarmfulAlert]; hasFired && a.limitSince.After(warned) {
+		text += " from " + a.describeMinute(a.limitSince)
 	}
 	if a.IsTooHigh(a.limitCores) {
 		text += ", **too high**"

@@ -21,7 +21,9 @@ func replay(t *testing.T, tape *recorded.Tape) (answers []answer) {
 		warnings := readWarnings(p)
 
 		for _, w := range tape.Workloads {
-			answers = append(answers, answer{Workload: w, tape: tape, fired: warnings.Of(w.Namespace, w.Name), limitCores: readLimit(p, w)})
+			a := answer{Workload: w, tape: tape, fired: warnings.Of(w.Namespace, w.Name)}
+			a.limitCores, a.limitSince = readLimit(p, w)
+			answers = append(answers, a)
 		}
 	})
 	return answers
@@ -61,11 +63,15 @@ func readWarnings(p *promtest.Prometheus) (all recorded.Warnings) {
 	return all
 }
 
-// readLimit returns the higher limit that the dashboards show, or 0.
-func readLimit(p *promtest.Prometheus, w recorded.Workload) (cores float64) {
-	query := fmt.Sprintf(`workload:kernel_gossip_cpu_limit_advice_cores:max{change="raise", namespace=%q, workload=%q}`, w.Namespace, w.Name)
-	for _, s := range p.Query(query, time.Now()) {
-		cores = max(cores, s.F)
+// readLimit returns the higher limit that the dashboards show, or 0, and when they first showed any higher limit.
+func readLimit(p *promtest.Prometheus, w recorded.Workload) (cores float64, since time.Time) {
+	advice := fmt.Sprintf(`workload:kernel_gossip_cpu_limit_advice_cores:max{change="raise", namespace=%q, workload=%q}`, w.Namespace, w.Name)
+
+	for _, s := range p.Query("max("+advice+")", time.Now()) {
+		cores = s.F
 	}
-	return cores
+	for _, s := range p.Query("min(min_over_time(timestamp("+advice+")[1h:30s]))", time.Now()) {
+		since = time.Unix(int64(s.F), 0)
+	}
+	return cores, since
 }
