@@ -41,7 +41,7 @@ type answer struct {
 }
 
 func TestRecordedWarnings(t *testing.T) {
-	recorded.ForEachTape(t, dir, func(t *testing.T, name string, tape *recorded.Tape) {
+	recorded.CheckAnswers(t, dir, *update, func(t *testing.T, tape *recorded.Tape) map[string]recorded.Cells {
 		if *asLive {
 			assert.NotNil(t, tape.Live, "the tape lacks the live warnings; run make record-answers")
 		}
@@ -51,8 +51,7 @@ func TestRecordedWarnings(t *testing.T) {
 			a.check(t, *asLive)
 			rows[a.String()] = recorded.Cells{"warning": a.describeWarnings(), "Prometheus's limit": a.describeLimit()}
 		}
-
-		recorded.CheckAnswers(t, dir, name, rows, *update)
+		return rows
 	})
 }
 

@@ -101,7 +101,7 @@ func (o *Operator) ReceiveEvent(e event.Event) {
 func (o *Operator) ReceiveAlerts(body []byte) { o.post(intake.PathPrometheus, body) }
 
 func (o *Operator) post(path string, body []byte) {
-	request := httptest.NewRequest(http.MethodPost, path, bytes.NewReader(body))
+	request := httptest.NewRequestWithContext(o.t.Context(), http.MethodPost, path, bytes.NewReader(body))
 	request.Header.Set("Content-Type", "application/json")
 
 	response := httptest.NewRecorder()

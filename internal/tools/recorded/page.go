@@ -25,16 +25,35 @@ func headings() []string {
 	return []string{"workload", "harm", "impact", "severity", "limit", "set to", "need", "its client saw", "does not fit", "warning", "Prometheus's limit"}
 }
 
-// pageLock guards ANSWERS.md, because the tapes are replayed in parallel.
-var pageLock sync.Mutex
+// CheckAnswers compares the cells that answer returns for each tape with ANSWERS.md, or writes them. The rows' keys are
+// Workload.String, and dir is this package's directory.
+func CheckAnswers(t *testing.T, dir string, update bool, answer func(*testing.T, *Tape) map[string]Cells) {
+	files, err := filepath.Glob(filepath.Join(dir, "testdata", "*"+Suffix))
+	require.NoError(t, err)
+	require.NotEmpty(t, files, "the recordings are missing; run make record-answers")
 
-// CheckAnswers compares cells with a tape's table in dir/ANSWERS.md, or writes them. The rows' keys are Workload.String.
-// Two tests share each table, so the columns without a new cell stay as they are.
-func CheckAnswers(t *testing.T, dir, tapeName string, rows map[string]Cells, update bool) {
-	pageLock.Lock()
-	defer pageLock.Unlock()
+	var pageLock sync.Mutex
+	for _, file := range files {
+		name := strings.TrimSuffix(filepath.Base(file), Suffix)
+		t.Run(name, func(t *testing.T) {
+			if testing.Short() && name == HealthyTape {
+				t.Skip("this tape is the longest")
+			}
+			t.Parallel()
 
-	page := filepath.Join(dir, "ANSWERS.md")
+			tape, err := Read(file)
+			require.NoError(t, err)
+			rows := answer(t, tape)
+
+			pageLock.Lock()
+			defer pageLock.Unlock()
+			checkTable(t, filepath.Join(dir, "ANSWERS.md"), name, rows, update)
+		})
+	}
+}
+
+// checkTable keeps the columns without a new cell, because two tests share each table.
+func checkTable(t *testing.T, page, tapeName string, rows map[string]Cells, update bool) {
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)
 	stored, err := markdown.Section(string(text), tapeName)

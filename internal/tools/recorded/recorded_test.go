@@ -25,14 +25,13 @@ const maxDelayError = 1.5
 var update = flag.Bool("update", false, "write the tables of ANSWERS.md, except for Prometheus's columns")
 
 func TestRecordedAnswers(t *testing.T) {
-	ForEachTape(t, ".", func(t *testing.T, name string, tape *Tape) {
+	CheckAnswers(t, ".", *update, func(t *testing.T, tape *Tape) map[string]Cells {
 		rows := map[string]Cells{}
 		for _, a := range replay(t, tape) {
 			a.CheckLimit(t, a.limitCores())
 			rows[a.String()] = a.cells()
 		}
-
-		CheckAnswers(t, ".", name, rows, *update)
+		return rows
 	})
 }
 

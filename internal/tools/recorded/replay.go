@@ -2,38 +2,14 @@ package recorded
 
 import (
 	"log/slog"
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 )
-
-// ForEachTape runs a parallel subtest for each tape below dir, which is this package's directory.
-func ForEachTape(t *testing.T, dir string, test func(t *testing.T, name string, tape *Tape)) {
-	files, err := os.ReadDir(filepath.Join(dir, "testdata"))
-	require.NoError(t, err, "the recordings are missing; run make record-answers")
-
-	for _, file := range files {
-		name := strings.TrimSuffix(file.Name(), Suffix)
-		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name == HealthyTape {
-				t.Skip("this tape takes as long as all others together")
-			}
-			t.Parallel()
-
-			tape, err := Read(filepath.Join(dir, "testdata", file.Name()))
-			require.NoError(t, err)
-			test(t, name, tape)
-		})
-	}
-}
 
 // Replay plays a tape through the exporter, which sends its events to the operator.
 type Replay struct {
