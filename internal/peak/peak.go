@@ -7,10 +7,15 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // Memory is how long a peak is remembered.
 const Memory = 24 * time.Hour
+
+// StartLasts is the age until which a container's delay can come from its startup.
+const StartLasts = limit.Startup + delay.Window
 
 // Range returns Memory as a duration in PromQL.
 func Range() string { return fmt.Sprintf("%dd", Memory/(24*time.Hour)) }

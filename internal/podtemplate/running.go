@@ -30,6 +30,8 @@ type Pod struct {
 	Pending bool
 	// Ended is true if the pod has succeeded or failed.
 	Ended bool
+	// Started is when the container's current run began. It is zero if the container is not running.
+	Started time.Time
 }
 
 // DescribePod returns a container of a pod. The empty name stands for the pod-level limit.
@@ -42,7 +44,19 @@ func DescribePod(p *corev1.Pod, container string) Pod {
 		Resized:    wasResized(p),
 		Pending:    p.Status.Phase == corev1.PodPending,
 		Ended:      hasEnded(p),
+		Started:    startOf(p, container),
 	}
+}
+
+// startOf takes the first running container for the empty name.
+func startOf(p *corev1.Pod, container string) time.Time {
+	for _, status := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		matches := status.Name == container || container == ""
+		if matches && status.State.Running != nil {
+			return status.State.Running.StartedAt.Time
+		}
+	}
+	return time.Time{}
 }
 
 // Replicas are the pods of a workload, except for those that are being deleted.

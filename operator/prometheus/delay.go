@@ -101,6 +101,7 @@ func (s selection) pastDelay() []query {
 	delays := s.alertDelays(func(record string) string {
 		return "max_over_time(" + record + "[3m] offset " + model.Duration(offset).String() + ")"
 	})
+	delays = "(" + delays + " unless on (" + byContainer + ") " + s.supersededStarts(offset) + ")"
 
 	// Most stores can't return the time of a maximum, so the time is added to the milliseconds as a fraction.
 	const maxUnixSeconds = 1e10
@@ -124,6 +125,15 @@ func (s selection) pastDelay() []query {
 	}
 
 	return []query{worst, s.pastQueue()}
+}
+
+// supersededStarts returns the containers that had only starting replicas at an offset, and are throttled servers at the
+// end of the query. Their newer evidence replaces the delay of that start.
+func (s selection) supersededStarts(offset time.Duration) string {
+	replicasAt := func(ago time.Duration) string { return s.info() + " offset " + model.Duration(ago).String() }
+	started := replicasAt(offset) + " and on (" + byContainer + ", pod) " + replicasAt(offset+peak.StartLasts)
+
+	return "(" + s.record("server_delay_lower_bound_seconds:median5m") + " @ end() unless on (" + byContainer + ") (" + started + "))"
 }
 
 // pastQueue returns the query for the queue time that belongs to a past delay.

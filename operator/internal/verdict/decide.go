@@ -61,6 +61,9 @@ func Decide(in Input) Verdict {
 
 	v.Outcome = s.conclude(v.Observations)
 	current := s.mergeSources(v)
+
+	s.peaks = s.supersedeStarts(current)
+	s.pastHarm = peak.WorstHarm(peak.Counting(s.peaks, s.limit))
 	v.Peaks = peak.Prune(s.peaks, current)
 	v.WorstReplica, v.CurrentReplica = s.chooseReplica(v, current)
 	v.Impact = s.decideImpact(v)
