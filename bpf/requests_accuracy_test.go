@@ -44,6 +44,7 @@ func (r Requests) since(earlier Requests) Requests {
 		r.Buckets[i].Duration -= b.Duration
 		r.Buckets[i].Throttled -= b.Throttled
 		r.Buckets[i].Waited -= b.Waited
+		r.Streamed[i] -= earlier.Streamed[i]
 	}
 	return r
 }

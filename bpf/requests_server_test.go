@@ -15,6 +15,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -112,6 +113,14 @@ func respond(w http.ResponseWriter, r *http.Request) {
 			use(time.Millisecond)
 			<-worker
 		}
+	case "stream": // sends the headers before the work, and the body in two parts
+		check(http.NewResponseController(w).Flush())
+		time.Sleep(sleep)
+		use(cpu / 2)
+		_, _ = io.WriteString(w, strings.Repeat("part", 10))
+		check(http.NewResponseController(w).Flush())
+		use(cpu / 2)
+		_, _ = io.WriteString(w, strings.Repeat("part", 10))
 	case "frames":
 		serveFrames(w)
 		return

@@ -24,6 +24,11 @@ type requestsConn struct {
 		Start uint64
 		End   uint64
 	}
+	Stream struct {
+		_         structs.HostLayout
+		SentAt    uint64
+		Throttled uint64
+	}
 	First     uint32
 	Skip      uint8
 	Suspicion uint8
@@ -200,6 +205,7 @@ type requestsTotals struct {
 	FromPod     uint64
 	UdpSecond   uint32
 	UdpPolls    uint32
+	Streamed    [61]uint64
 }
 
 type requestsUnixConn struct {
@@ -207,11 +213,16 @@ type requestsUnixConn struct {
 	Start    uint64
 	Replaced uint64
 	Group    uint64
-	Client   uint32
-	Size     uint8
-	Origin   uint8
-	Skip     uint8
-	Reused   uint8
+	Stream   struct {
+		_         structs.HostLayout
+		SentAt    uint64
+		Throttled uint64
+	}
+	Client uint32
+	Size   uint8
+	Origin uint8
+	Skip   uint8
+	Reused uint8
 }
 
 // Names of all BPF objects in the ELF.

@@ -93,6 +93,9 @@ func DescribeQueue(q Queue, when string) string {
 // PoolCaveat is the sentence that follows a traced duration for which MissesQueue holds.
 const PoolCaveat = "That excludes any wait in a client's connection pool"
 
+// StreamCaveat is the sentence that follows a traced duration if the responses may have later parts.
+const StreamCaveat = "A request counts only until its response begins"
+
 // DescribeMissedQueue returns the sentences that follow a past duration for which MissesQueue holds, without
 // the final period.
 func DescribeMissedQueue(q Queue) string {

@@ -39,6 +39,9 @@ func (s selection) unharmedFleetQuery() query {
 func (c *candidate) omitOutlier() {
 	r := c.Requests
 	if r != nil && mayCountAsHarm(delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, BelowThreshold: r.BelowThreshold}) {
+		if r.HiddenDelaySeconds == value(r.SlowestThrottledSeconds) { // see delay.Evidence.IsStreamed
+			r.HiddenDelaySeconds = 0
+		}
 		r.SlowestThrottledSeconds = nil
 	}
 }
@@ -60,6 +63,7 @@ func (p *Poller) OmitOutlier(ctx context.Context, s event.Signal) event.Signal {
 	s.CPU = new(*s.CPU)
 	s.CPU.Requests = new(*s.CPU.Requests)
 	s.CPU.Requests.SlowestThrottledSeconds = nil
+	s.CPU.Requests.HiddenDelaySeconds = 0
 
 	return s
 }
@@ -69,7 +73,7 @@ func (p *Poller) OmitOutlier(ctx context.Context, s event.Signal) event.Signal {
 func restsOnFewRequests(c *event.CPU) bool {
 	hasHighBound := value(c.ThrottleDelayLowerBoundSeconds) > delay.HarmfulBoundSeconds
 	isSevere := delay.EvidenceOf(c).Delay().Seconds > delay.SevereSeconds
-	hasManyDelayed := delay.EvidenceOf(c).HiddenSeconds > 0
+	hasManyDelayed := delay.EvidenceOf(c).HiddenSeconds > 0 && !delay.EvidenceOf(c).IsStreamed()
 	if hasHighBound || isSevere || hasManyDelayed || !mayCountAsHarm(delay.EvidenceOf(c)) {
 		return false
 	}

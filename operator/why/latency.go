@@ -195,5 +195,5 @@ func describeSlowest(r *event.Requests, queue queueEvidence) string {
 	if throttled == "" {
 		return fmt.Sprintf("%s, and the slowest 1%% took %s.%s", received, took, caveat)
 	}
-	return fmt.Sprintf("%s. The slowest 1%% took %s, of which the CPU limit caused %s.%s", received, took, throttled, caveat)
+	return fmt.Sprintf("%s. The slowest 1%% took %s until their response began, of which the CPU limit caused %s.%s", received, took, throttled, caveat)
 }

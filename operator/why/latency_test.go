@@ -14,7 +14,7 @@ import (
 func TestAnswerIncludesTheRequests(t *testing.T) {
 	const cause = "web-0 was throttled: its CPU limit throttled it for 131 ms of each second."
 	for skipped, want := range map[uint64]string{
-		0:  cause + " The container served 50.0 requests per second. The slowest 1% took 220 ms, of which the CPU limit caused 195 ms.",
+		0:  cause + " The container served 50.0 requests per second. The slowest 1% took 220 ms until their response began, of which the CPU limit caused 195 ms.",
 		50: cause,
 	} {
 		r := recorded("web-0", 200, during(func(s *event.RecordedStep) {

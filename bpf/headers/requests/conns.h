@@ -42,6 +42,7 @@ struct conn {
 	u64 group;
 	u64 handshake; /* the throttled time of the TLS handshake, until the first response */
 	struct span latest; /* the latest measured request */
+	struct stream stream;
 	u32 first; /* the sequence number of the request's first byte */
 	u8 skip; /* requests that remain to be skipped */
 	u8 suspicion; /* see suspect_multiplexing */

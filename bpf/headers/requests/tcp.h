@@ -14,6 +14,7 @@
 #include "../tcp.h"
 #include "measure.h"
 #include "multiplexed.h"
+#include "streamed.h"
 #include "tls.h"
 
 #pragma clang attribute push(__attribute__((preserve_access_index)), apply_to = record)
@@ -63,6 +64,8 @@ static __always_inline u64 tcp_unread_since(u64 socket)
 	return c && !c->skip && unread_from((void *)socket) == c->first ? c->start : 0;
 }
 
+static __always_inline bool is_tls_alert(struct conn *c, u64 bytes) { return c->tls && bytes <= ALERT_BYTES; }
+
 static __always_inline void note_new_request(struct conn *c)
 {
 	if (c->doubt == MAYBE_TICKET)
@@ -91,7 +94,7 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 			return 0;
 		c->origin = origin_of(c->group, sk, skb);
 	}
-	if (c->tls && bytes <= ALERT_BYTES)
+	if (is_tls_alert(c, bytes))
 		return 0;
 	if (c->start && unread_from(sk) != seq) /* more of the same request */
 		return 0;
@@ -115,6 +118,7 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 	c->first = seq;
 	c->sent = sent_on(sk);
 	c->start = now;
+	c->stream.sent_at = 0;
 	if (r && !c->skip)
 		watch_request(r, c->group, key, c->sent, now);
 	return 0;
@@ -178,11 +182,10 @@ static __always_inline u64 end_request(struct conn *c, struct sock *sk, u64 writ
  * the request arrived. Otherwise returns 0. */
 static __always_inline u64 resolve_doubt(struct conn *c, u64 written)
 {
-	bool is_alert = c->tls && written <= ALERT_BYTES;
 	bool follows_pause = bpf_ktime_get_ns() > c->latest.end + TOGETHER;
 	u8 doubt = c->doubt;
 
-	if (is_alert || !follows_pause)
+	if (is_tls_alert(c, written) || !follows_pause)
 		return 0;
 
 	c->doubt = NO_DOUBT;
@@ -218,6 +221,7 @@ __noinline int count_tcp_response(u64 socket, u64 start)
 
 	add_connection_facts(c, &m);
 	c->latest = (struct span){start, now};
+	begin_stream(&c->stream, now, m.throttled);
 	if (c->doubt != MAYBE_TICKET || !postpone_request(c, &m))
 		count_request(&r->tcp, &m);
 	return 0;
@@ -236,17 +240,23 @@ static __always_inline void skip_response(struct conn *c, bool is_counted)
 static __always_inline int sends(struct sock *sk)
 {
 	u64 key = (u64)sk, sent, written, start;
-	bool was_skipped;
+	bool awaits_response, was_skipped;
 	struct conn *c;
 
 	c = bpf_map_lookup_elem(&conns, &key);
-	if (!c || (!c->start && c->doubt == NO_DOUBT))
+	if (!c)
+		return 0;
+	awaits_response = c->start || c->doubt != NO_DOUBT;
+	if (!awaits_response && !c->stream.sent_at)
 		return 0;
 	sent = sent_on(sk);
 	written = sent - c->sent;
 	if (!written) /* no data, or a retransmission */
 		return 0;
 	c->sent = sent;
+	if (!awaits_response)
+		return !is_tls_alert(c, written) && continue_stream(&c->stream, c->group, 1);
+
 	c->ping_ack = expected_ping_ack(written);
 
 	was_skipped = c->skip;

@@ -21,6 +21,7 @@ struct totals {
 	u64 internal;                     /* measured requests that the container sent to itself */
 	u64 from_pod;                     /* measured and skipped requests from another container of the pod */
 	u32 udp_second, udp_polls;        /* see count_udp_response */
+	u64 streamed[QUARTERS];           /* see count_streamed */
 };
 
 const struct totals no_totals = {};
@@ -43,6 +44,12 @@ struct measurement {
 	u64 duration, throttled, waited;
 	enum origin origin;
 	u32 unused;
+};
+
+/* A measured response that may have further parts. See streamed.h. */
+struct stream {
+	u64 sent_at;   /* when the latest part was sent, or 0 if the response has ended */
+	u64 throttled; /* since the request arrived */
 };
 
 static __always_inline u32 bucket_of_request(u64 ns)

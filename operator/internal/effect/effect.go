@@ -11,6 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -55,6 +56,14 @@ func (e *Effect) useHiddenDelay() bool {
 	return true
 }
 
+// keepLowerBound marks a harmful delay, because the records do not show whether a server streams its responses.
+func (e *Effect) keepLowerBound() {
+	if impact.TypeOf(e.Impact) == v1alpha1.ImpactDelayedRequests {
+		e.Impact.LowerBound = true
+		e.DelayIsLowerBound = true
+	}
+}
+
 // IsFinal reports whether a change has been measured for long enough.
 func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
 	return now.Sub(c.ObservedAt.Time) >= finalAfter && e.Seconds >= delay.Window.Seconds()
@@ -65,6 +74,7 @@ func (e *Effect) IsFinal(c *v1alpha1.WorkloadChange, now time.Time) bool {
 func (e *Effect) DropIncomparable(before v1alpha1.Performance) {
 	if before.DelayIsLowerBound { // A new pod's verdict takes minutes, in which the delay must not seem to have ended.
 		e.useHiddenDelay()
+		e.keepLowerBound()
 	}
 	if !replica.TracesWork(before, e.Performance) {
 		e.SlowestRequestsSeconds = nil

@@ -147,8 +147,8 @@ spec:
                         type: boolean
                       lowerBound:
                         description: |-
-                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                          requests. The real delay can then be several times as long.
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                          requests or of their responses. The real delay can then be several times as long.
                         type: boolean
                       percentage:
                         description: Percentage is the share of dropped connections,
@@ -386,8 +386,8 @@ spec:
                         type: boolean
                       lowerBound:
                         description: |-
-                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                          requests. The real delay can then be several times as long.
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                          requests or of their responses. The real delay can then be several times as long.
                         type: boolean
                       percentage:
                         description: Percentage is the share of dropped connections,
@@ -516,7 +516,7 @@ spec:
                       hiddenDelaySeconds:
                         description: |-
                           HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
-                          absent unless that time is harmful, and the slowest 1% do not show it.
+                          absent unless that time is harmful, and the slowest 1% do not show all of it, as with streamed responses.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1057,8 +1057,8 @@ spec:
                         type: boolean
                       lowerBound:
                         description: |-
-                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                          requests. The real delay can then be several times as long.
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                          requests or of their responses. The real delay can then be several times as long.
                         type: boolean
                       percentage:
                         description: Percentage is the share of dropped connections,
@@ -1212,8 +1212,8 @@ spec:
                     type: boolean
                   lowerBound:
                     description: |-
-                      LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                      requests. The real delay can then be several times as long.
+                      LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                      requests or of their responses. The real delay can then be several times as long.
                     type: boolean
                   percentage:
                     description: Percentage is the share of dropped connections, or
@@ -1364,8 +1364,8 @@ spec:
                               type: boolean
                             lowerBound:
                               description: |-
-                                LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                                requests. The real delay can then be several times as long.
+                                LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                                requests or of their responses. The real delay can then be several times as long.
                               type: boolean
                             percentage:
                               description: Percentage is the share of dropped connections,
@@ -1608,8 +1608,8 @@ spec:
                               type: boolean
                             lowerBound:
                               description: |-
-                                LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                                requests. The real delay can then be several times as long.
+                                LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                                requests or of their responses. The real delay can then be several times as long.
                               type: boolean
                             percentage:
                               description: Percentage is the share of dropped connections,
@@ -1741,7 +1741,7 @@ spec:
                             hiddenDelaySeconds:
                               description: |-
                                 HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
-                                absent unless that time is harmful, and the slowest 1% do not show it.
+                                absent unless that time is harmful, and the slowest 1% do not show all of it, as with streamed responses.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1957,8 +1957,8 @@ spec:
                           type: boolean
                         lowerBound:
                           description: |-
-                            LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                            requests. The real delay can then be several times as long.
+                            LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                            requests or of their responses. The real delay can then be several times as long.
                           type: boolean
                         percentage:
                           description: Percentage is the share of dropped connections,
@@ -2381,8 +2381,8 @@ spec:
                         type: boolean
                       lowerBound:
                         description: |-
-                          LowerBound is true if delaySeconds is computed from the throttled intervals, and not from traced
-                          requests. The real delay can then be several times as long.
+                          LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
+                          requests or of their responses. The real delay can then be several times as long.
                         type: boolean
                       percentage:
                         description: Percentage is the share of dropped connections,
