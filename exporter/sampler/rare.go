@@ -20,7 +20,7 @@ func (s *Sampler) judgeRareDelay(st *state) {
 }
 
 // keepsDelayingTypicalRequest reports whether the typical delay reaches the thresholds of a server, and is no single burst.
-func (w *latencyWindow) keepsDelayingTypicalRequest(continues bool) bool {
+func (w *latencyWindow) keepsDelayingTypicalRequest(wasHarmed bool) bool {
 	var delays recurrence
 	for _, slot := range w.slots {
 		if slot.longestDelaySeconds > delay.HarmfulSeconds {
@@ -29,9 +29,9 @@ func (w *latencyWindow) keepsDelayingTypicalRequest(continues bool) bool {
 	}
 
 	tally, _ := w.addUp()
-	recurs := continues || delays.outlasts(longestBurst)
+	recurs := wasHarmed || delays.outlasts(longestBurst)
 
-	return recurs && tally.HarmsTypicalRequest(continues)
+	return recurs && tally.HarmsTypicalRequest(wasHarmed)
 }
 
 // hasWorseRareDelay prefers a delay that reaches the thresholds to a longer delay that does not.

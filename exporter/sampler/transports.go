@@ -81,7 +81,7 @@ func (s *Sampler) decideTCPServer(st *state) {
 	tally, throttledShare := w.addUp()
 	c := w.describeContainer(st)
 	c.ThrottledShare = throttledShare
-	c.Harmed = t.isTCPServer // The lower thresholds keep the decision from flapping.
+	c.WasHarmed = t.isTCPServer // The lower thresholds keep the decision from flapping.
 	hasClients := tally.ServerRequests(c) != nil
 
 	switch {

@@ -29,15 +29,15 @@ type Steps []*event.RecordedRequests
 // HiddenDelay returns the seconds that the CPU limit adds at least to the most delayed 1% of all requests, or 0 unless that
 // time is harmful. The delayed requests alone must make the container a server, because scrapes can be that 1%.
 func (steps Steps) HiddenDelay(c Container) float64 {
-	const active = false
+	const wasHarmed = false
 	all := steps.addUp()
-	delayed, recurs := steps.keepDelayed(active)
+	delayed, recurs := steps.keepDelayed(wasHarmed)
 	if !recurs || delayed.ServerRequests(c) == nil || steps.mayFollowSchedule() {
 		return 0
 	}
 
 	seconds := delayed.delayAmong(all)
-	if !isHarmful(seconds, all.durationAt(slowTenth), active) {
+	if !isHarmful(seconds, all.durationAt(slowTenth), wasHarmed) {
 		return 0
 	}
 	return seconds
@@ -46,8 +46,8 @@ func (steps Steps) HiddenDelay(c Container) float64 {
 // ContinuingDelay is like HiddenDelay, for a server that is known to be harmed. Even if a stall has filled most of the
 // window, the other steps show whether the delays continue.
 func (steps Steps) ContinuingDelay() float64 {
-	const active = true
-	delayed, recurs := steps.keepDelayed(active)
+	const wasHarmed = true
+	delayed, recurs := steps.keepDelayed(wasHarmed)
 	if !recurs {
 		return 0
 	}
@@ -57,13 +57,13 @@ func (steps Steps) ContinuingDelay() float64 {
 // DelayBesideSlowest returns the seconds that the CPU limit adds at least to the most delayed 1% of the requests. It returns 0
 // if that time is short, or if the slowest 1% show it. It is a measurement of any span, and no verdict.
 func (steps Steps) DelayBesideSlowest() float64 {
-	const active = true
+	const wasHarmed = true
 	all := steps.addUp()
-	if _, isShown := EvidenceOf(&event.CPU{Requests: all.Summarize()}).Harm(active); isShown {
+	if _, isShown := EvidenceOf(&event.CPU{Requests: all.Summarize()}).Harm(wasHarmed); isShown {
 		return 0
 	}
 
-	delayed, _ := steps.keepDelayed(active)
+	delayed, _ := steps.keepDelayed(wasHarmed)
 	return delayed.notableDelayAmong(all)
 }
 
@@ -76,11 +76,11 @@ func (steps Steps) addUp() *Tally {
 }
 
 // keepDelayed returns the requests with a harmful delay, and whether they outlast one burst.
-func (steps Steps) keepDelayed(active bool) (delayed *Tally, recurs bool) {
+func (steps Steps) keepDelayed(wasHarmed bool) (delayed *Tally, recurs bool) {
 	delayed = &Tally{}
 	var delayedSteps int
 	for _, step := range steps {
-		kept := delayedIn(step, active)
+		kept := delayedIn(step, wasHarmed)
 		delayed.Add(kept.Recorded())
 		if kept.countMeasured() > 0 {
 			delayedSteps++
@@ -92,7 +92,7 @@ func (steps Steps) keepDelayed(active bool) (delayed *Tally, recurs bool) {
 
 // delayedIn returns a step's groups with a harmful delay. A group of one step rarely mixes two causes, as a group of
 // the whole window does. The result is empty if the step's measured requests are not representative.
-func delayedIn(step *event.RecordedRequests, active bool) (t Tally) {
+func delayedIn(step *event.RecordedRequests, wasHarmed bool) (t Tally) {
 	t.Add(step)
 	if t.hasManySkipped() {
 		return Tally{}
@@ -101,7 +101,7 @@ func delayedIn(step *event.RecordedRequests, active bool) (t Tally) {
 	t.skipped = 0
 	for i, g := range t.measured {
 		count := float64(max(g.Count, 1))
-		if !isHarmful(g.ThrottledSeconds/count, g.Seconds/count, active) {
+		if !isHarmful(g.ThrottledSeconds/count, g.Seconds/count, wasHarmed) {
 			t.measured[i] = event.RequestGroup{}
 		}
 	}

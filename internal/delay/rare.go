@@ -20,10 +20,10 @@ func (t *Tally) TypicalDelay() float64 {
 	return throttledSeconds
 }
 
-// HarmsTypicalRequest applies the thresholds of a server to the TypicalDelay. Set active if they were already reached.
-func (t *Tally) HarmsTypicalRequest(active bool) bool {
+// HarmsTypicalRequest applies the thresholds of a server to the TypicalDelay. Set wasHarmed if they were already reached.
+func (t *Tally) HarmsTypicalRequest(wasHarmed bool) bool {
 	seconds, throttledSeconds := t.averageTypical()
-	_, harmful := Evidence{SlowestSeconds: &seconds, ThrottledSeconds: &throttledSeconds}.Harm(active)
+	_, harmful := Evidence{SlowestSeconds: &seconds, ThrottledSeconds: &throttledSeconds}.Harm(wasHarmed)
 
 	return harmful
 }
@@ -74,11 +74,11 @@ func (t *Tally) LongestDelay() (seconds float64) {
 	return seconds
 }
 
-// CountSevere counts the requests whose throttled time matters at any rate. r may be nil. Set active if the harm was
+// CountSevere counts the requests whose throttled time matters at any rate. r may be nil. Set wasHarmed if the harm was
 // already reported.
-func CountSevere(r *event.RecordedRequests, active bool) (n uint64) {
+func CountSevere(r *event.RecordedRequests, wasHarmed bool) (n uint64) {
 	for _, g := range ptr.Deref(r, event.RecordedRequests{}).Measured {
-		if g.ThrottledSeconds > float64(g.Count)*hysteresisFactor(active)*SevereSeconds {
+		if g.ThrottledSeconds > float64(g.Count)*hysteresisFactor(wasHarmed)*SevereSeconds {
 			n += g.Count
 		}
 	}

@@ -42,17 +42,17 @@ func (q Queue) Estimate() *float64 {
 	return q.Seconds
 }
 
-// Matters reports whether the queue is worth a finding. Set active if the queue was already reported.
-func (q Queue) Matters(active bool) bool {
-	return q.IsSaturated() || (q.Seconds != nil && *q.Seconds > hysteresisFactor(active)*HarmfulSeconds)
+// Matters reports whether the queue is worth a finding. Set wasHarmed if the queue was already reported.
+func (q Queue) Matters(wasHarmed bool) bool {
+	return q.IsSaturated() || (q.Seconds != nil && *q.Seconds > hysteresisFactor(wasHarmed)*HarmfulSeconds)
 }
 
 // MissesQueue reports whether work may have queued for much longer than the slowest traced requests took.
 // Requests that wait in a client's connection pool have not reached the server, so the traced duration may then
 // be a small part of the latency. slowestSeconds may be nil.
 func MissesQueue(slowestSeconds *float64, q Queue) bool {
-	const active = false
-	if slowestSeconds == nil || !q.Matters(active) {
+	const wasHarmed = false
+	if slowestSeconds == nil || !q.Matters(wasHarmed) {
 		return false
 	}
 	return q.IsSaturated() || *q.Seconds > MissedQueueFactor**slowestSeconds

@@ -65,7 +65,7 @@ func (l *lumpyServer) decide() {
 	for i := max(0, len(l.scrapes)-int(delay.Window.Seconds())/lumpyScrapeSeconds); i < len(l.scrapes); i++ {
 		tally.Add(&l.scrapes[i])
 	}
-	l.isServer = tally.ServerRequests(delay.Container{HealthChecksPerSecond: 0.2, ThrottledShare: 0.1, Harmed: l.isServer}) != nil
+	l.isServer = tally.ServerRequests(delay.Container{HealthChecksPerSecond: 0.2, ThrottledShare: 0.1, WasHarmed: l.isServer}) != nil
 }
 
 func (l *lumpyServer) expose(s *simulation, served event.RecordedRequests) {
