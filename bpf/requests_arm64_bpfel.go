@@ -28,6 +28,8 @@ type requestsConn struct {
 		_         structs.HostLayout
 		SentAt    uint64
 		Throttled uint64
+		Counted   uint64
+		Parts     uint64
 	}
 	First     uint32
 	Skip      uint8
@@ -217,6 +219,8 @@ type requestsUnixConn struct {
 		_         structs.HostLayout
 		SentAt    uint64
 		Throttled uint64
+		Counted   uint64
+		Parts     uint64
 	}
 	Client uint32
 	Size   uint8

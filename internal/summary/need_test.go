@@ -1,6 +1,7 @@
 package summary
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -32,7 +33,7 @@ func TestAGenerousStepGetsTheMeasuredNeed(t *testing.T) {
 		"below a limit that was taken away": {earlierCores: []float64{0.2, 0, 0.1}, neededCores: 0.15},
 	} {
 		var changes []v1alpha1.WorkloadChange
-		limits := append(c.earlierCores, 1.1)
+		limits := slices.Concat(c.earlierCores, []float64{1.1})
 		for i, from := range c.earlierCores {
 			changes = append(changes, v1alpha1.WorkloadChange{FromCores: from, LimitCores: limits[i+1]})
 		}

@@ -133,7 +133,7 @@ func (s selection) supersededStarts(offset time.Duration) string {
 	replicasAt := func(ago time.Duration) string { return s.info() + " offset " + model.Duration(ago).String() }
 	started := replicasAt(offset) + " and on (" + byContainer + ", pod) " + replicasAt(offset+peak.StartLasts)
 
-	return "(" + s.record("server_delay_lower_bound_seconds:median5m") + " @ end() unless on (" + byContainer + ") (" + started + "))"
+	return "(" + s.record("server_delay_lower_bound_seconds:median5m") + " @ end() > 0 unless on (" + byContainer + ") (" + started + "))"
 }
 
 // pastQueue returns the query for the queue time that belongs to a past delay.

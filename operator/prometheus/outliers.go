@@ -9,6 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/impact"
 )
 
 // An exporter sees only its own replicas, so only the rules can tell an outlier in a fleet from harm. This file
@@ -39,7 +40,7 @@ func (s selection) unharmedFleetQuery() query {
 func (c *candidate) omitOutlier() {
 	r := c.Requests
 	if r != nil && mayCountAsHarm(delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, BelowThreshold: r.BelowThreshold}) {
-		if r.HiddenDelaySeconds == value(r.SlowestThrottledSeconds) { // see delay.Evidence.IsStreamed
+		if impact.IsStreamed(r) {
 			r.HiddenDelaySeconds = 0
 		}
 		r.SlowestThrottledSeconds = nil

@@ -10,8 +10,14 @@
 
 static __always_inline void begin_stream(struct stream *s, u64 now, u64 throttled)
 {
-	s->sent_at = now;
-	s->throttled = throttled;
+	*s = (struct stream){.sent_at = now, .throttled = throttled, .counted = throttled, .parts = 1};
+}
+
+/* Many servers write the headers, the body and its end separately. A write is a likely moment for the kernel to
+ * throttle a thread, so one throttled interval between those writes is no sign of a stream. */
+static __always_inline bool is_split_response(struct stream *s)
+{
+	return s->parts <= 3 && s->throttled - s->counted <= PERIOD;
 }
 
 /* Counts a response for each bucket limit that its throttled time has passed. The function is global, so that the
@@ -48,9 +54,11 @@ static __always_inline int continue_stream(struct stream *s, u64 id, bool is_tcp
 	}
 
 	s->sent_at = now;
-	if (throttled) {
-		count_streamed(id, is_tcp, s->throttled, s->throttled + throttled);
-		s->throttled += throttled;
+	s->throttled += throttled;
+	s->parts++;
+	if (s->throttled > s->counted && !is_split_response(s)) {
+		count_streamed(id, is_tcp, s->counted, s->throttled);
+		s->counted = s->throttled;
 	}
 	return 0;
 }

@@ -50,6 +50,8 @@ struct measurement {
 struct stream {
 	u64 sent_at;   /* when the latest part was sent, or 0 if the response has ended */
 	u64 throttled; /* since the request arrived */
+	u64 counted;   /* the part of that time that is already in the totals */
+	u64 parts;
 };
 
 static __always_inline u32 bucket_of_request(u64 ns)

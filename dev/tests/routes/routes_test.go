@@ -88,6 +88,11 @@ func hidesDelay(c *sampler.Container) {
 	c.RequestsHarmed = true
 }
 
+// streamsResponses is the verdict for a server that is also throttled after its responses have begun.
+func streamsResponses(c *sampler.Container) {
+	c.Latency.Requests.HiddenDelaySeconds = *c.Latency.Requests.SlowestThrottledSeconds
+}
+
 func kindsOfHarm() map[string]harm {
 	const (
 		onlyThrottling = "Throttled periods went from 60% to 0%."
@@ -113,6 +118,11 @@ func kindsOfHarm() map[string]harm {
 			before: load{requestDelay: new(10 * time.Millisecond), judge: hidesDelay},
 			after:  load{requestDelay: new(time.Duration(0))},
 			want:   answer{"latency +600ms or more", "The latency that the CPU limit adds went from at least 600 ms to 0 ms."},
+		},
+		"streamed responses": {
+			before: load{requestDelay: new(400 * time.Millisecond), judge: streamsResponses},
+			after:  load{requestDelay: new(time.Duration(0))},
+			want:   answer{"latency +400ms or more", "The latency that the CPU limit adds went from at least 400 ms to 0 ms."},
 		},
 		"rare requests": {
 			before: load{judge: delaysRareRequests},
