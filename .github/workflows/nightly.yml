@@ -15,6 +15,15 @@ jobs:
     permissions:
       contents: read
 
+  # These stages depend on the machine's speed, so they do not block a release. The maintainer reads their results before a tag.
+  timed:
+    uses: ./.github/workflows/tests.yml
+    with:
+      full: true
+      timed: true
+    permissions:
+      contents: read
+
   # The other runs use seed 0. To repeat a failure, pass its seed to -first-seed.
   seeds:
     runs-on: ubuntu-24.04

@@ -4,7 +4,11 @@ on:
   workflow_call:
     inputs:
       full:
-        description: Run every test, instead of what every change must pass.
+        description: Run what a release must pass, instead of what every change must pass.
+        type: boolean
+        default: false
+      timed:
+        description: Together with full, run only the four stages that depend on the machine's speed.
         type: boolean
         default: false
 
@@ -18,6 +22,7 @@ defaults:
 jobs:
   # These parts run as a newcomer would run them, on Ubuntu and without root.
   test:
+    if: ${{ !inputs.timed }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -38,17 +43,15 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [static, root, kernels, cluster, builds]
-        shard: [""]
-        exclude:
-          - part: ${{ inputs.full && 'kernels' || 'builds' }}
-        # Most boots are emulated, so the full run divides them among four jobs. Only the full run has the part machine.
+        # Most boots are emulated, so the full run divides them among four jobs.
         include: >-
-          ${{ fromJSON(inputs.full && '[
+          ${{ fromJSON(inputs.timed && '[
+          {"part": "test-coredns"}, {"part": "e2e-real-speed"}, {"part": "e2e-healthy"}, {"part": "e2e-harmed"}
+          ]' || inputs.full && '[
+          {"part": "static"}, {"part": "root"}, {"part": "cluster"}, {"part": "builds"}, {"part": "machine"},
           {"part": "kernels", "shard": "1/4"}, {"part": "kernels", "shard": "2/4"},
-          {"part": "kernels", "shard": "3/4"}, {"part": "kernels", "shard": "4/4"},
-          {"part": "machine"}
-          ]' || '[{"part": "kernels"}]') }}
+          {"part": "kernels", "shard": "3/4"}, {"part": "kernels", "shard": "4/4"}
+          ]' || '[{"part": "static"}, {"part": "root"}, {"part": "kernels"}, {"part": "cluster"}]') }}
     env:
       SHARD: ${{ matrix.shard }}
     # These parts install Debian's packages, load eBPF programs, make cgroups and use /dev/kvm.
@@ -73,7 +76,7 @@ jobs:
             bin/part
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Without this module, a pod can't reach a Service. Only the runner has the module's file.
-      - if: matrix.part == 'cluster'
+      - if: matrix.part == 'cluster' || startsWith(matrix.part, 'e2e-')
         run: nsenter --target 1 --mount modprobe br_netfilter
       - run: .ci/run ${{ inputs.full && '--full' || '' }} ${{ matrix.part }}
       # A release publishes these logs, which have the result of each boot and scenario.
@@ -84,3 +87,4 @@ jobs:
           path: |
             bin/stages
             bin/logs
+            bin/harmed
