@@ -101,6 +101,7 @@ func steps() []step {
 			{"", "kubectl gossip patch", "kubectl patch deployment web --patch-file cpu-limit.yaml && kubectl get deployment web -o yaml | grep 'cpu: 1100m'"},
 
 			{"", "curl -fLO", ""},
+			{"curl -fLO https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/checksums.txt", "sha256sum --check", ""},
 			{"", "sudo apt install ./kernel-gossip", "dpkg-query -W kernel-gossip | grep -F $RELEASE && dpkg --purge kernel-gossip"},
 			{"rm -f bin/*.deb", "make deb", ""},
 			{"", "sudo apt install ./bin/kernel-gossip_*.deb", "dpkg-query -W kernel-gossip"},

@@ -72,7 +72,7 @@ func TestReadmeQueryAndAlert(t *testing.T) {
 }
 
 func TestTheGuidesPromtoolExample(t *testing.T) {
-	const page, heading = "docs/prometheus.md", "Test changed rules"
+	const page, heading = "docs/prometheus.md", "Test the rules with promtool"
 	example := readExample(t, page, heading, "yaml")
 	command := strings.Fields(readExample(t, page, heading, ""))
 	rules, err := filepath.Abs("../../../rules")
@@ -94,4 +94,25 @@ func TestTheGuidesPromtoolExample(t *testing.T) {
 	out, err = run(strings.Replace(example, "0.15x", "0x", 1))
 	require.Error(t, err, "a harmless delay fires the alert")
 	assert.Contains(t, out, "got: nil")
+}
+
+func TestTheGuidesPlainAlertmanager(t *testing.T) {
+	const page, heading = "docs/prometheus.md", "A plain Alertmanager"
+	directory := t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(directory, "alertmanager.yml"), []byte(readExample(t, page, heading, "yaml")), 0o600))
+	example := readExample(t, page, heading, "")
+
+	for receiver, command := range map[string]string{
+		"kernel-gossip": example,
+		"nobody":        strings.Replace(example, "severity=warning", "severity=info", 1),
+		"default":       strings.Replace(example, "KernelGossipCPULimitHarmful", "KubePodCrashLooping", 1),
+	} {
+		words := strings.Fields(command)
+		cmd := exec.CommandContext(t.Context(), programtest.Server(t, words[0]), words[1:]...)
+		cmd.Dir = directory
+		out, err := cmd.Output()
+
+		require.NoError(t, err, command)
+		assert.Equal(t, receiver, strings.TrimSpace(string(out)), command)
+	}
 }

@@ -114,6 +114,6 @@ func (e *env) checkRouteExample(t *testing.T, p *corev1.Pod) {
 	note(t, "the route turns %s into a finding", alert)
 }
 
-func TestPrometheusPageHasFiveQueries(t *testing.T) {
-	assert.Len(t, readPageExamples(t).queries, 5)
+func TestPrometheusPageHasSixQueries(t *testing.T) {
+	assert.Len(t, readPageExamples(t).queries, 6)
 }
