@@ -24,10 +24,10 @@ func TestThrottledLaterPartsAreCounted(t *testing.T) {
 			cpu, sleep time.Duration
 			want       uint64
 		}{
-			"works between its parts":     {mode: "stream", cpu: 60 * time.Millisecond, want: responses},
-			"works before its only part":  {cpu: 60 * time.Millisecond},
-			"pauses like a subscription":  {mode: "stream", cpu: 30 * time.Millisecond, sleep: 3 * time.Second},
-			"is throttled at most once":   {mode: "stream", cpu: 4 * time.Millisecond},
+			"works between its parts":    {mode: "stream", cpu: 60 * time.Millisecond, want: responses},
+			"works before its only part": {cpu: 60 * time.Millisecond},
+			"pauses like a subscription": {mode: "stream", cpu: 30 * time.Millisecond, sleep: 3 * time.Second},
+			"is throttled at most once":  {mode: "stream", cpu: 4 * time.Millisecond},
 		} {
 			t.Run(transport+"/"+name, func(t *testing.T) {
 				if guest() && c.want == 0 {
