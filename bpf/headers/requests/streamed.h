@@ -20,13 +20,16 @@ static __always_inline bool is_split_response(struct stream *s)
 	return s->parts <= 3 && s->throttled - s->counted <= PERIOD;
 }
 
+/* The function is global, because Linux 5.10 would otherwise verify the loop below for each pair of buckets. */
+__noinline u64 bucket_of_delay(u64 ns) { return bucket_of_request(ns); }
+
 /* Counts a response for each bucket limit that its throttled time has passed. The function is global, so that the
  * verifier checks it only once. */
 __noinline int count_streamed(u64 id, u64 is_tcp, u64 before, u64 after)
 {
 	struct requests *r = bpf_map_lookup_elem(&requests, &id);
 	struct totals *totals = is_tcp && r ? &r->tcp : bpf_map_lookup_elem(&non_tcp, &id);
-	u64 first = bucket_of_request(before), last = bucket_of_request(after);
+	u64 first = bucket_of_delay(before), last = bucket_of_delay(after);
 
 	for (u32 i = 0; totals && i < QUARTERS; i++) {
 		u64 bucket = first + i;
