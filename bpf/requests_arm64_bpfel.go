@@ -26,12 +26,11 @@ type requestsConn struct {
 	}
 	Stream struct {
 		_         structs.HostLayout
-		SentAt    uint64
-		Throttled uint64
-		Counted   uint64
-		Parts     uint64
+		SentAt    uint32
+		Throttled uint16
+		Uncounted uint8
+		Parts     uint8
 	}
-	First     uint32
 	Skip      uint8
 	Suspicion uint8
 	Doubt     uint8
@@ -40,7 +39,6 @@ type requestsConn struct {
 	Origin    uint8
 	TimedOut  uint8
 	PingAck   uint8
-	Unused    [4]uint8
 }
 
 type requestsCpu struct {
@@ -207,7 +205,7 @@ type requestsTotals struct {
 	FromPod     uint64
 	UdpSecond   uint32
 	UdpPolls    uint32
-	Streamed    [61]uint64
+	Streamed    [40]uint32
 }
 
 type requestsUnixConn struct {
@@ -215,18 +213,11 @@ type requestsUnixConn struct {
 	Start    uint64
 	Replaced uint64
 	Group    uint64
-	Stream   struct {
-		_         structs.HostLayout
-		SentAt    uint64
-		Throttled uint64
-		Counted   uint64
-		Parts     uint64
-	}
-	Client uint32
-	Size   uint8
-	Origin uint8
-	Skip   uint8
-	Reused uint8
+	Client   uint32
+	Size     uint8
+	Origin   uint8
+	Skip     uint8
+	Reused   uint8
 }
 
 // Names of all BPF objects in the ELF.

@@ -13,7 +13,7 @@ func (r *Requests) streamedBeyond(throttled time.Duration) uint64 {
 	return r.Streamed[int((math.Log2(throttled.Seconds())-RequestMinExp)*(1<<RequestSchema))]
 }
 
-// At a limit of 10%, 60 ms of work are throttled for about half a second.
+// At a limit of 10%, each 10 ms of work are throttled for about a period.
 func TestThrottledLaterPartsAreCounted(t *testing.T) {
 	const responses = 3
 
@@ -24,7 +24,7 @@ func TestThrottledLaterPartsAreCounted(t *testing.T) {
 			cpu, sleep time.Duration
 			want       uint64
 		}{
-			"works between its parts":    {mode: "stream", cpu: 60 * time.Millisecond, want: responses},
+			"works between its parts":    {mode: "stream", cpu: 200 * time.Millisecond, want: responses},
 			"works before its only part": {cpu: 60 * time.Millisecond},
 			"pauses like a subscription": {mode: "stream", cpu: 30 * time.Millisecond, sleep: 3 * time.Second},
 			"is throttled at most once":  {mode: "stream", cpu: 4 * time.Millisecond},
@@ -43,8 +43,12 @@ func TestThrottledLaterPartsAreCounted(t *testing.T) {
 					k.get(t, c.cpu, c.sleep, c.mode)
 				}
 
+				beyond := 250 * time.Millisecond
+				if c.want > 0 { // In an emulator, the first part alone can be throttled for that long.
+					beyond = time.Second
+				}
 				assert.EventuallyWithT(t, func(collect *assert.CollectT) {
-					counted := s.requests(t).streamedBeyond(250 * time.Millisecond)
+					counted := s.requests(t).streamedBeyond(beyond)
 					assert.InDelta(collect, c.want, counted, float64(s.missedWrites()))
 				}, 5*time.Second, 50*time.Millisecond)
 			})

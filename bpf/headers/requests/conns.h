@@ -42,8 +42,10 @@ struct conn {
 	u64 group;
 	u64 handshake; /* the throttled time of the TLS handshake, until the first response */
 	struct span latest; /* the latest measured request */
-	struct stream stream;
-	u32 first; /* the sequence number of the request's first byte */
+	union {
+		struct stream stream; /* after a response */
+		u32 first;            /* while a request is open: the sequence number of its first byte */
+	};
 	u8 skip; /* requests that remain to be skipped */
 	u8 suspicion; /* see suspect_multiplexing */
 	u8 doubt;
@@ -52,7 +54,6 @@ struct conn {
 	u8 origin; /* an enum origin */
 	u8 timed_out; /* one side closed the connection long after the current request arrived */
 	u8 ping_ack; /* see expected_ping_ack */
-	u8 unused[4];
 };
 
 const struct conn no_conn = {};

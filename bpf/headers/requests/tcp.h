@@ -118,7 +118,7 @@ static __always_inline int arrives(struct sock *sk, struct sk_buff *skb)
 	c->first = seq;
 	c->sent = sent_on(sk);
 	c->start = now;
-	c->stream.sent_at = 0;
+	c->stream.parts = 0;
 	if (r && !c->skip)
 		watch_request(r, c->group, key, c->sent, now);
 	return 0;
@@ -247,7 +247,7 @@ static __always_inline int sends(struct sock *sk)
 	if (!c)
 		return 0;
 	awaits_response = c->start || c->doubt != NO_DOUBT;
-	if (!awaits_response && !c->stream.sent_at)
+	if (!awaits_response && !c->stream.parts)
 		return 0;
 	sent = sent_on(sk);
 	written = sent - c->sent;

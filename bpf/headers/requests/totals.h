@@ -9,6 +9,7 @@
  * RequestBuckets in requests.go. */
 #define FIRST (MIN_EXP - 10)
 #define QUARTERS 61
+#define STREAMED_QUARTERS 40 /* the last buckets, from 37 ms; a shorter delay is no harm */
 
 struct answers {
 	u64 n, duration, throttled, waited;
@@ -21,7 +22,7 @@ struct totals {
 	u64 internal;                     /* measured requests that the container sent to itself */
 	u64 from_pod;                     /* measured and skipped requests from another container of the pod */
 	u32 udp_second, udp_polls;        /* see count_udp_response */
-	u64 streamed[QUARTERS];           /* see count_streamed */
+	u32 streamed[STREAMED_QUARTERS];  /* see count_streamed */
 };
 
 const struct totals no_totals = {};
@@ -46,12 +47,13 @@ struct measurement {
 	u32 unused;
 };
 
-/* A measured response that may have further parts. See streamed.h. */
+/* A measured response that may have further parts. See streamed.h. Each connection has one, so the times are in ticks
+ * of about a millisecond. */
 struct stream {
-	u64 sent_at;   /* when the latest part was sent, or 0 if the response has ended */
-	u64 throttled; /* since the request arrived */
-	u64 counted;   /* the part of that time that is already in the totals */
-	u64 parts;
+	u32 sent_at;   /* when the latest part was sent */
+	u16 throttled; /* since the request arrived, as far as the totals have it */
+	u8 uncounted;  /* the further throttled time of a split response */
+	u8 parts;      /* 0 if the response has ended */
 };
 
 static __always_inline u32 bucket_of_request(u64 ns)
