@@ -21,5 +21,5 @@ groups:
         annotations:
           dashboard_url: '/d/kernel-gossip-births?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&viewPanel=2'
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipPodBirthsFail.md
-          summary: 'Pods on node {{ .Labels.instance }} fail to start.'
-          description: 'During the last hour, {{ $value | printf "%.0f" }} pods on {{ .Labels.instance }} had a container that never reached its entrypoint. Their PodBirthCertificates show the stage and the reason.'
+          summary: 'Containers on {{ .Labels.instance }} fail to start.'
+          description: 'During the last hour, {{ $value | printf "%.0f" }} starts on {{ .Labels.instance }} failed, because a container never reached its entrypoint. Their PodBirthCertificates show the stage and the reason.'

@@ -296,7 +296,12 @@ func (b *Follower) send(c *birth.Certificate) {
 
 	event := b.event(c, func(at time.Duration) time.Time { return time.Now().Add(at - b.Kernel.Now()) })
 	b.observe(c, &event)
-	b.Log.Info("Recorded a pod start", "namespace", event.Namespace, "pod", event.PodName, "duration", c.Duration.Round(time.Millisecond),
+
+	message := "Recorded a pod start"
+	if c.PodUID == "" {
+		message = "Recorded a container start"
+	}
+	b.Log.Info(message, "namespace", event.Namespace, "pod", event.PodName, "duration", c.Duration.Round(time.Millisecond),
 		"syscalls", c.Total, "setup_syscalls", c.Setup, "complete", *event.Complete, "failure", c.Failure)
 	if b.Report != nil {
 		b.Report(event)

@@ -21,8 +21,8 @@ tests:
             exp_annotations:
               dashboard_url: '/d/kernel-gossip-births?var-cluster=&var-instance=node-1&viewPanel=2'
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipPodBirthsFail.md
-              summary: 'Pods on node node-1 fail to start.'
-              description: 'During the last hour, 3 pods on node-1 had a container that never reached its entrypoint. Their PodBirthCertificates show the stage and the reason.'
+              summary: 'Containers on node-1 fail to start.'
+              description: 'During the last hour, 3 starts on node-1 failed, because a container never reached its entrypoint. Their PodBirthCertificates show the stage and the reason.'
       - {eval_time: 75m, alertname: KernelGossipPodBirthsFail, exp_alerts: []}
 
   # Two failures are below the threshold, and successful starts do not count.
