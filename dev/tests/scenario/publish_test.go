@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,9 +44,10 @@ func (e *env) publishRun(t *testing.T, page string) {
 	var node corev1.Node
 	require.NoError(t, e.API.Get(ctx, client.ObjectKey{Name: e.NodeName}, &node))
 	versions := node.Status.NodeInfo
+	kernel, _, _ := strings.Cut(versions.KernelVersion, "-")
 
 	publish(t, page, "run", fmt.Sprintf("The results are from one run of %s on %s, on %d CPUs, with Linux %s, cgroup v%d and Kubernetes %s.\n",
-		program.Commit(ctx), time.Now().Format(time.DateOnly), runtime.NumCPU(), versions.KernelVersion, throttled.Version(), versions.KubeletVersion))
+		program.Commit(ctx), time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel, throttled.Version(), versions.KubeletVersion))
 }
 
 // Without this test, only the end of a long scenario would show that its results have no place.
