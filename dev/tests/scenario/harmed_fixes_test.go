@@ -151,7 +151,7 @@ func (r trial) publishFixes(t *testing.T, all appliedFixes) {
 	for _, f := range all {
 		warning := "missed"
 		if !f.warnedAt.IsZero() {
-			warning = fmt.Sprint("minute ", recorded.MinuteOf(f.warnedAt, r.began))
+			warning = fmt.Sprint(recorded.MinuteOf(f.warnedAt, r.began))
 		}
 
 		var gain, need, size, throttled string
@@ -167,7 +167,7 @@ func (r trial) publishFixes(t *testing.T, all appliedFixes) {
 	}
 
 	rows = append(rows, []string{"geometric mean", "", "", "", "", "", "", fmt.Sprintf("%.2f", all.meanSize()), ""})
-	r.publishTable(t, "limits", []string{"workload", "warning", "listed impact", "client's gain", "limit", "`SET TO`", "need", "times the need", "throttled afterward"}, rows)
+	r.publishTable(t, "limits", []string{"workload", "warning's minute", "listed impact", "client's gain", "limit", "`SET TO`", "need", "times the need", "throttled afterward"}, rows)
 }
 
 // checkLowerBounds is the only check of a listed time. One run is too noisy to judge the other times and the limits' sizes,
