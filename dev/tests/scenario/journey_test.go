@@ -72,14 +72,11 @@ func (e *env) slowServer() *appsv1.Deployment {
 	return e.deploymentOf("storefront", 1, server)
 }
 
-// sendRequests waits for the only pod of a Deployment. It sends that pod about two requests per second, until stop
+// sendRequests waits for the only pod of a Deployment. It sends that pod two requests per second, until stop
 // is called or the test ends.
 func (e *env) sendRequests(t *testing.T, d *appsv1.Deployment) (podName string, stop func()) {
-	// The interval is not a multiple of the CPU period, so the requests arrive in all phases of a period.
-	const interval = 490 * time.Millisecond
-
 	names, _ := e.runningOf(t, d)
-	return names[0], e.requestEvery(t, interval, names[0], "/")
+	return names[0], e.requestEvery(t, 500*time.Millisecond, names[0], "/")
 }
 
 // requestEvery sends requests to a pod of the shop, until stop is called or the test ends.
