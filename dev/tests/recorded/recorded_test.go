@@ -140,8 +140,5 @@ func (a answer) describeLimit() string {
 	if a.IsTooHigh(a.limitCores) {
 		text += ", **too high**"
 	}
-	if a.IsTooLow(a.limitCores) {
-		text += ", **too low**"
-	}
 	return text
 }

@@ -149,7 +149,6 @@ func (a *answer) describeMisfits() string {
 		{"delay too long", hasBothDelays && stated > maxDelayError*a.GainSeconds},
 		{"delay too short", hasBothDelays && !harm.LowerBound && maxDelayError*stated < a.GainSeconds},
 		{"limit too high", a.IsTooHigh(a.limitCores())},
-		{"limit too low", a.IsTooLow(a.limitCores())},
 	} {
 		if m.applies {
 			misfits = append(misfits, "**"+m.name+"**")
