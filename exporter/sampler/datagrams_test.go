@@ -12,6 +12,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // receiver models a UDP socket, its reader and their CPU limit, in steps of 100 µs. Times begin at 0.
@@ -98,6 +99,7 @@ func (r *receiver) passPeriod(quota time.Duration) (p trace.Period, overflows []
 		case p.Used >= quota:
 			p.Throttled = true
 			p.ThrottledFor = end - r.now
+			p.Denied = p.ThrottledFor
 		default:
 			p.Used += modelStep
 			if r.isReady() {
@@ -262,6 +264,35 @@ func TestLossAfterAResize(t *testing.T) {
 			assert.Zero(t, highest)
 			require.NotNil(t, last.LostDatagramsPerSecond)
 			assert.InDelta(t, c.want, *last.LostDatagramsPerSecond, c.want/20)
+		})
+	}
+}
+
+// At 200m, each receiver does about 50 ms of work for each burst.
+func TestTheRecommendedLimitCoversLostDatagrams(t *testing.T) {
+	const µs, ms = time.Microsecond, time.Millisecond
+	const length, every = 100 * ms, 2110 * ms
+
+	for name, c := range map[string]struct {
+		receiver
+		want string
+	}{
+		"the limit causes a loss":            {receiver{arriving: bursts(1000, length, every), cost: 100 * µs}, "1100m"},
+		"nothing is lost":                    {receiver{arriving: bursts(250, length, every), cost: 200 * µs}, "750m"},
+		"the receiver waits for its backend": {receiver{arriving: steady(330), cost: 200 * µs, batch: 250, backend: every}, "750m"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startReceiver(200)
+			s.Needed = true
+
+			last, _ := s.receive(t, 300, &c.receiver)
+			require.NotNil(t, last.Needed)
+			assert.Equal(t, c.want, limit.Format(last.Needed.Recommended))
+
+			s.resize(time.Duration(limit.Millicores(last.Needed.Recommended)))
+			fixed, _ := s.receive(t, 300, &c.receiver)
+			assert.Zero(t, fixed.WhatIf.Measured, "the throttling at the recommended limit")
+			assert.False(t, fixed.Needed.Step)
 		})
 	}
 }
