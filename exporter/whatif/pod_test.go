@@ -12,9 +12,9 @@ import (
 )
 
 // twoQuotas runs one thread below two cgroups for a minute, in steps of a millisecond. Work arrives
-// every 300 ms. The first cgroup is the container's. It returns the model, and the share of periods
+// at every interval. The first cgroup is the container's. It returns the model, and the share of periods
 // that the cgroup with the most throttling counted.
-func twoQuotas(work, arrival time.Duration, quotas, phases [2]time.Duration) (*Needs, float64) {
+func twoQuotas(work, interval, arrival time.Duration, quotas, phases [2]time.Duration) (*Needs, float64) {
 	var n Needs
 	var open [2]trace.Period
 	var throttled [2]int
@@ -35,7 +35,7 @@ func twoQuotas(work, arrival time.Duration, quotas, phases [2]time.Duration) (*N
 			}
 			open[i] = trace.Period{Start: now, Length: limit.Period, Quota: quotas[i]}
 		}
-		if now%(300*ms) == arrival {
+		if now%interval == arrival {
 			backlog += work
 		}
 		runs := backlog > 0
@@ -53,7 +53,7 @@ func twoQuotas(work, arrival time.Duration, quotas, phases [2]time.Duration) (*N
 
 func TestBurstThatOnlyThePodCounts(t *testing.T) {
 	for name, pod := range map[string]time.Duration{"alone": 50 * ms, "beside an idle sidecar with 50m": 55 * ms} {
-		n, share := twoQuotas(70*ms, 65*ms, [2]time.Duration{50 * ms, pod}, [2]time.Duration{0, 50 * ms})
+		n, share := twoQuotas(70*ms, 300*ms, 65*ms, [2]time.Duration{50 * ms, pod}, [2]time.Duration{0, 50 * ms})
 		assert.InDelta(t, 0.33, share, 0.01, name)
 		assert.InDelta(t, share, n.Result().Measured, 0.02, name)
 		assert.GreaterOrEqual(t, n.Recommended(), 0.7, name)
@@ -67,7 +67,7 @@ func TestRandomPhasesOfTwoQuotas(t *testing.T) {
 	for range 200 {
 		quota := 20*ms + within(40*ms)
 		work, arrival, phases := quota+5*ms+within(25*ms), within(300*ms), [2]time.Duration{within(limit.Period), within(limit.Period)}
-		n, share := twoQuotas(work, arrival, [2]time.Duration{quota, quota}, phases)
+		n, share := twoQuotas(work, 300*ms, arrival, [2]time.Duration{quota, quota}, phases)
 		if share > 0.3 {
 			assert.GreaterOrEqual(t, n.Result().Measured, share-0.02, "%s at %s, arrival %s, phases %s", work, quota, arrival, phases)
 			assert.Greater(t, n.Recommended(), n.Result().Cores, "%s at %s, arrival %s, phases %s", work, quota, arrival, phases)
