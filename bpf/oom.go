@@ -10,7 +10,7 @@ import (
 	"github.com/cilium/ebpf/btf"
 	"golang.org/x/sys/unix"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 //go:generate ./object -target bpfel oom oom.bpf.c
@@ -90,7 +90,7 @@ type OOMKill struct {
 	// OwnLimitBytes and OwnUsageBytes describe the victim's own cgroup. A limit of 0 means none.
 	OwnLimitBytes, OwnUsageBytes uint64
 	// Shortage relates the reached limit to the victim's container. The sampler sets it.
-	Shortage shortage.Scope
+	Shortage evidence.MemoryScope
 	// TriggerPID and TriggerComm identify the process whose allocation triggered the kill.
 	TriggerPID  uint32
 	TriggerComm string

@@ -4,8 +4,6 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/probefix"
 )
 
 // logStart logs how the probes were attached. Each problem gets one line, however many probes it
@@ -32,7 +30,7 @@ func logStart(log *slog.Logger, probes []*probe) {
 	}
 	if len(costly) > 0 {
 		log.Warn("Failed to hook single system calls; hooking all of them, which slows down every call",
-			"probes", joinNames(costly), "fix", probefix.ForEveryCall, "err", costly[0].singleErr)
+			"probes", joinNames(costly), "fix", FixForEveryCall, "err", costly[0].singleErr)
 	}
 }
 
@@ -60,7 +58,7 @@ func logFailure(log *slog.Logger, probes []*probe) {
 	if first.status.Unsupported {
 		log.Info("Skipped probes that this kernel does not support; their metrics are absent")
 	} else {
-		log.Warn("Failed to attach probes; their metrics are absent", "fix", probefix.ForFailure(first.status.Reason))
+		log.Warn("Failed to attach probes; their metrics are absent", "fix", FixForFailure(first.status.Reason))
 	}
 }
 

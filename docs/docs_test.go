@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 const root = ".."

@@ -12,7 +12,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/textfile"
+	"github.com/kernel-gossip/kernel-gossip/internal/input"
 )
 
 // Unmarshal reads JSON into v, a pointer. Errors are *InvalidError with the path of the
@@ -52,7 +52,7 @@ type field struct {
 }
 
 func newDecoder(body []byte) (*decoder, error) {
-	body = textfile.UTF8(body)
+	body = input.UTF8(body)
 	if !utf8.Valid(body) {
 		return nil, invalidField("", "the body is not UTF-8")
 	}

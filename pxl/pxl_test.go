@@ -13,8 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
-
-	"github.com/kernel-gossip/kernel-gossip/pxl/check"
 )
 
 func read(t *testing.T, path string) string {
@@ -32,9 +30,9 @@ func TestScripts(t *testing.T) {
 	for _, folder := range folders {
 		name := filepath.Base(folder)
 		t.Run(name, func(t *testing.T) {
-			pixie, err := check.New()
+			pixie, err := NewPixie()
 			require.NoError(t, err)
-			output := func(path string) check.Result {
+			output := func(path string) Result {
 				got, err := pixie.Check(read(t, path))
 				require.NoError(t, err, path)
 				return got
@@ -45,7 +43,7 @@ func TestScripts(t *testing.T) {
 			got, script := output(folder+"/data.pxl"), read(t, folder+"/data.pxl")
 			assert.NotContains(t, script, "pxtrace", "a scheduled script can't deploy tracepoints (pixie-io/pixie#646)")
 			assert.LessOrEqual(t, strings.Count(script, "\n"), 70, "a screenful")
-			assert.Equal(t, check.Result{Displayed: got.Displayed}, output("run/"+name+".pxl"))
+			assert.Equal(t, Result{Displayed: got.Displayed}, output("run/"+name+".pxl"))
 			require.Len(t, got.Displayed, 1)
 			require.NotEmpty(t, got.Exported)
 			for _, exported := range got.Exported {

@@ -5,7 +5,7 @@ package main
 import (
 	_ "golang.org/x/crypto/x509roots/fallback" // The image has no files with public CAs.
 
-	"github.com/kernel-gossip/kernel-gossip/operator/app"
+	"github.com/kernel-gossip/kernel-gossip/operator"
 )
 
-func main() { app.Main() }
+func main() { operator.Main() }

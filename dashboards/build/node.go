@@ -3,8 +3,7 @@ package build
 import (
 	"fmt"
 
-	cpulimit "github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/rules"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // node returns the dashboard about all containers of one node.
@@ -27,7 +26,7 @@ func node() Dashboard {
 	}
 	used := rate(by, usage)
 	reported := filtered("max by (" + by + ") (" + meanOfStep(metric+"reported_cores"+of) + ")")
-	limit := filtered("max by (" + by + ") (" + metric + "limit_cores" + of + ")")
+	limitCores := filtered("max by (" + by + ") (" + metric + "limit_cores" + of + ")")
 	// highest selects the containers with the highest values of a gauge or a recording rule.
 	highest := func(series, of string) string {
 		return most(by, "max by ("+by+") ("+series+of+")", filtered(peak(by, series, of)))
@@ -48,8 +47,8 @@ func node() Dashboard {
 				"count("+withoutPods("kernel_gossip_container_info{"+selector+`, workload=~"$workload"}`)+")"),
 			stat(2, "Containers throttled", count,
 				fmt.Sprintf("Containers that are throttled in more than %.0f%% of their active CPU periods. A pod with a pod-level CPU limit counts once. "+
-					"The dashboard Overview shows who is harmed.", 100*cpulimit.Budget),
-				fmt.Sprintf("count((%s > %s) and on (%s) %s >= %s) or 0 * count(%s)", responsible(ratio), num(cpulimit.Budget), by, periods, num(rules.ActivePeriods), filtered(periods))),
+					"The dashboard Overview shows who is harmed.", 100*limit.Budget),
+				fmt.Sprintf("count((%s > %s) and on (%s) %s >= %s) or 0 * count(%s)", responsible(ratio), num(limit.Budget), by, periods, num(limit.ActivePeriods), filtered(periods))),
 			stat(3, "CPU usage", millicores, "Total CPU usage of all containers, as the kernel counts it.", "sum("+withoutPods(used)+")"),
 			stat(5, "CPU limits", millicores, "Sum of the CPU limits that the kernel enforces. It often exceeds the node's CPUs, because containers "+
 				"rarely peak at the same time.",
@@ -65,7 +64,7 @@ func node() Dashboard {
 				column{label: "instance", title: "Node"},
 				column{title: "Usage", expr: inRows(anyOf(recorded(record+"cpu_usage_cores:rate5m"), "sum by ("+by+") (rate("+usage+rated+"))")), unit: millicores},
 				column{title: "Throttled", expr: inRows(ratio), unit: "percentunit", sorts: true},
-				column{title: "Limit", expr: inRows(limit), unit: millicores},
+				column{title: "Limit", expr: inRows(limitCores), unit: millicores},
 				column{title: "Reported", expr: inRows(recorded(record + "cpu_reported_cores:avg5m")), unit: millicores},
 				column{title: gapTitle, expr: inRows(recorded(gapRecord)), unit: millicores},
 			),
@@ -73,8 +72,8 @@ func node() Dashboard {
 		section{title: "CPU", panels: []*Panel{
 			series(7, "Throttled periods", "percentunit",
 				fmt.Sprintf("Share of active CPU periods that were throttled, for the most throttled containers. The line shows the "+
-					"alert threshold of %.0f%%.", 100*rules.ThrottledRatio),
-				q(name, highest(record+"cpu_throttled_periods:ratio_rate5m", of))).share().drawn(rules.ThrottledRatio),
+					"alert threshold of %.0f%%.", 100*limit.ThrottledRatio),
+				q(name, highest(record+"cpu_throttled_periods:ratio_rate5m", of))).share().drawn(limit.ThrottledRatio),
 			series(9, "Time spent waiting for a busy CPU", millicores,
 				"Time per second that containers waited for a CPU because other containers, system services or their own threads used it. If "+
 					"this value is high, the node has more work than CPUs, and limits are not the cause.",
@@ -120,14 +119,14 @@ func node() Dashboard {
 		),
 		details("Network",
 			series(24, "TCP segments retransmitted", "percentunit", fmt.Sprintf("The containers that retransmitted the largest share of their TCP segments in the last 5 minutes. The line "+
-				"shows the alert threshold of %.0f%%.", 100*rules.NetworkRatio),
-				q(name, highest(record+"network_retransmits:ratio_rate5m", of))).few().drawn(rules.NetworkRatio),
+				"shows the alert threshold of %.0f%%.", 100*limit.NetworkRatio),
+				q(name, highest(record+"network_retransmits:ratio_rate5m", of))).few().drawn(limit.NetworkRatio),
 			series(25, "Packets dropped outside containers, per second", "short", "Dropped packets that cannot be attributed to a container, by drop reason. These packets have no socket "+
 				"and are in a shared network namespace, such as the node's.",
 				q("{{reason}}", happened("reason", "kernel_gossip_node_network_drops_total", ofNode))).rare(),
 			series(29, "Connections dropped by a full accept queue", "percentunit", fmt.Sprintf("The containers that dropped the largest share of their "+
-				"incoming connections in the last 5 minutes. The line shows the alert threshold of %.0f%%.", 100*rules.NetworkRatio),
-				q(name, highest(record+"network_accept_overflows:ratio_rate5m", of))).few().drawn(rules.NetworkRatio).whenEmpty(notRecorded),
+				"incoming connections in the last 5 minutes. The line shows the alert threshold of %.0f%%.", 100*limit.NetworkRatio),
+				q(name, highest(record+"network_accept_overflows:ratio_rate5m", of))).few().drawn(limit.NetworkRatio).whenEmpty(notRecorded),
 		),
 		details("Security",
 			series(26, "Suspicious actions", count,

@@ -3,7 +3,7 @@ package build
 import (
 	"fmt"
 
-	"github.com/kernel-gossip/kernel-gossip/rules"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // self returns the dashboard about the cost and health of kernel-gossip.
@@ -80,8 +80,8 @@ func self() Dashboard {
 				q("{{reader}}", counts("reader", exporter+"sample_errors_total", of))).rare(),
 			series(16, "Fill of BPF maps", "percentunit",
 				fmt.Sprintf("Share of each BPF map's slots that are in use, on the fullest node. If a map is full, its programs do not "+
-					"count new containers. The line shows the alert threshold of %.0f%%.", 100*rules.MapFullRatio),
-				q("{{map}}", most("map", "max by (map) ("+exporter+"map_entries"+of+" / "+exporter+"map_capacity"+of+")", peak("map", exporter+"map_entries", of)+" / "+peak("map", exporter+"map_capacity", of)))).share().drawn(rules.MapFullRatio),
+					"count new containers. The line shows the alert threshold of %.0f%%.", 100*limit.MapFullRatio),
+				q("{{map}}", most("map", "max by (map) ("+exporter+"map_entries"+of+" / "+exporter+"map_capacity"+of+")", peak("map", exporter+"map_entries", of)+" / "+peak("map", exporter+"map_capacity", of)))).share().drawn(limit.MapFullRatio),
 			series(17, "Events lost", count, "Kernel events that were not counted because a map was full or the program was already running on that "+
 				"CPU. These events are missing from the probe's metrics.",
 				q("{{probe}} {{reason}}", counts("probe, reason", exporter+"events_lost_total", of))).rare(),

@@ -11,7 +11,7 @@ import (
 )
 
 // node runs a story on a node that makes a fixed number of system calls per second. It turns the
-// counting on and off as podstart.Follower does.
+// counting on and off as Follower does.
 type node struct {
 	*story
 	perSecond, calls uint64

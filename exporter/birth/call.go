@@ -76,7 +76,7 @@ func (a *Assembler) call(e *trace.Event) {
 }
 
 func refusal(call, file string, result int64) string {
-	return fmt.Sprintf("%s of %s: %s", call, printable(file), unix.Errno(-result))
+	return fmt.Sprintf("%s of %s: %s", call, printableName(file), unix.Errno(-result))
 }
 
 // daemonCall handles a system call that a daemon made. It ignores the call unless a path argument
@@ -104,7 +104,7 @@ func (a *Assembler) daemonCall(e *trace.Event) {
 			if strings.Contains(target, "/pods/") {
 				actor = ActorKubelet
 			}
-			a.step(b, Step{Offset: e.At, Actor: actor, Action: "mount", Details: printable(e.Text[2] + " on " + target), Container: container})
+			a.step(b, Step{Offset: e.At, Actor: actor, Action: "mount", Details: printableName(e.Text[2] + " on " + target), Container: container})
 		}
 	}
 }

@@ -1,6 +1,6 @@
 // Package birth uses kernel events to build a birth certificate for the start of a pod, or of a
-// container outside Kubernetes. The package does no I/O. It takes events and counters as input, and
-// it takes the time from the events.
+// container outside Kubernetes. Only the Follower does I/O. The rest takes events and counters as input, and
+// takes the time from the events.
 //
 // Each event is attributed to the owner of the process that caused it. A process belongs to a
 // container if a runtime's arguments contain the container's ID (runc create … ID, or a shim's -id

@@ -82,7 +82,7 @@ func (n *Network) addMessage(kind uint16, body []byte) {
 
 func (n *Network) addInterface(body []byte) {
 	if name := attribute(body, unix.SizeofIfInfomsg, unix.IFLA_IFNAME); name != nil {
-		n.Interfaces = append(n.Interfaces, printable(unix.ByteSliceToString(name)))
+		n.Interfaces = append(n.Interfaces, printableName(unix.ByteSliceToString(name)))
 	}
 }
 
@@ -144,8 +144,8 @@ func attribute(body []byte, info int, kind uint16) []byte {
 // aligned rounds size up to netlink's 4-byte alignment.
 func aligned(size int) int { return (size + 3) &^ 3 }
 
-// printable replaces control and invalid characters in a name, so that a certificate can show it.
-func printable(name string) string {
+// printableName replaces control and invalid characters in a name, so that a certificate can show it.
+func printableName(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == '\uFFFD' {
 			return '?'

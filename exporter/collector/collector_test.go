@@ -20,12 +20,11 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 var updateGolden = flag.Bool("update", false, "write the golden files again")
@@ -59,7 +58,7 @@ func full(syscalls int) sampler.Container {
 			{Source: reported.SourceKubelet, Cores: 0.24, At: at.Add(-9500 * time.Millisecond), Window: 15 * time.Second},
 			{Source: reported.SourceMetrics, Cores: 0.23, At: at.Add(-25 * time.Second), Window: 15 * time.Second},
 		},
-		Gap: &gap.Parts{Used: new(0.25), Accounting: new(0.01), Averaging: new(0.2), Throttled: new(1.4), Contended: new(0.1), Demand: new(1.75)},
+		Gap: &sampler.GapParts{Used: new(0.25), Accounting: new(0.01), Averaging: new(0.2), Throttled: new(1.4), Contended: new(0.1), Demand: new(1.75)},
 	}
 	c.Reported[0].MemoryBytes = new(61e6)
 	events := cgroup.MemoryEvents{Count: [cgroup.MemoryEventKinds]uint64{0, 20, 1, 1}, Known: [cgroup.MemoryEventKinds]bool{true, true, true, true}}
@@ -93,7 +92,7 @@ func full(syscalls int) sampler.Container {
 	c.ThrottlingExplained = true
 	c.DroppedDatagramsPerSecond = 150
 	c.WaitIsHarmless = true
-	c.Memory.Shortage = shortage.Container
+	c.Memory.Shortage = evidence.ScopeContainer
 	c.Security = &sampler.Security{}
 	c.ThrottledIdle = new(600 * time.Second)
 	for i, who := range []sampler.Neighbour{

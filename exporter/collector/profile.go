@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 // profile is a value of --profile. A profile leaves out series of containers, and never series of the node. A collector
@@ -123,7 +123,7 @@ func keepsRefaults(c *Subject, _ float64, _ []string) bool {
 // keepsMemoryUsage selects the stalled containers that were recently at their own limit, because only their usage
 // can excuse a stall.
 func keepsMemoryUsage(c *Subject, bytes float64, labels []string) bool {
-	return c.Memory.Shortage == shortage.Container && keepsRefaults(c, bytes, labels)
+	return c.Memory.Shortage == evidence.ScopeContainer && keepsRefaults(c, bytes, labels)
 }
 
 // keepsMemoryEvent selects the series of memory_events_total that the smaller profiles keep. The Prometheus rules

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/exporter/kube"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 )
@@ -100,10 +100,10 @@ func TestASlowStartIsNoFailure(t *testing.T) {
 }
 
 func TestRulesCommandUsesKubectlOnlyInACluster(t *testing.T) {
-	var client *kube.Client
-	c := Config{Client: func() (*kube.Client, error) { return client, nil }}
+	var client *pods.APIClient
+	c := Config{Client: func() (*pods.APIClient, error) { return client, nil }}
 	assert.NotContains(t, c.howToListRules(), "kubectl")
-	client = &kube.Client{}
+	client = &pods.APIClient{}
 	assert.Contains(t, c.howToListRules(), "kubectl get --raw")
 }
 

@@ -19,7 +19,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/exporter/kube"
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 )
@@ -53,8 +53,8 @@ type Config struct {
 	Cgroups cgroup.Config
 	Probes  func() (bpf.Config, error)
 	// Client returns nil outside Kubernetes.
-	Client  func() (*kube.Client, error)
-	Kubelet func(*kube.Client) (*reported.Kubelet, error)
+	Client  func() (*pods.APIClient, error)
+	Kubelet func(*pods.APIClient) (*reported.Kubelet, error)
 	Node    string
 
 	// Address is the exporter's listen address, and MetricsPath is the URL path of its metrics.
@@ -286,7 +286,7 @@ func (c Config) examineKubernetes(ctx context.Context) []finding {
 	return []finding{c.examinePods(ctx, client), c.examineKubelet(ctx, client)}
 }
 
-func (c Config) examinePods(ctx context.Context, client *kube.Client) finding {
+func (c Config) examinePods(ctx context.Context, client *pods.APIClient) finding {
 	const (
 		what = "names of pods"
 		lost = "pod names; containers are shown by cgroup path"
@@ -313,7 +313,7 @@ func (c Config) examinePods(ctx context.Context, client *kube.Client) finding {
 	return finding{What: what, OK: true, How: fmt.Sprintf("%d pods on node %s", len(list.Items), c.Node)}
 }
 
-func (c Config) examineKubelet(ctx context.Context, client *kube.Client) finding {
+func (c Config) examineKubelet(ctx context.Context, client *pods.APIClient) finding {
 	kubelet, err := c.Kubelet(client)
 	if err == nil {
 		err = kubelet.Check(ctx)

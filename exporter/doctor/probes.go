@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
-	"github.com/kernel-gossip/kernel-gossip/internal/probefix"
 )
 
 // doctor usually runs in the exporter's container and shares its memory limit. These limits keep
@@ -77,7 +76,7 @@ func probeFinding(s bpf.Status) finding {
 		f.How = s.Reason
 	case !s.Attached:
 		f.How = s.Reason
-		f.Fix = probefix.ForFailure(s.Reason)
+		f.Fix = bpf.FixForFailure(s.Reason)
 	case s.Overhead != "":
 		f.Warning = true
 		f.How = s.Mode + "; " + s.Overhead
@@ -92,7 +91,7 @@ func fixForOverhead(probe bpf.Probe) string {
 		return "If the node has too many open TCP connections, set --requests.max-connections to 1.5 times their number, " +
 			"and raise the memory limit by 20 MiB for every 100,000. Otherwise, avoid the cost with --no-collector.network."
 	}
-	return probefix.ForEveryCall + " The exporter's log shows why the cheaper hooks failed."
+	return bpf.FixForEveryCall + " The exporter's log shows why the cheaper hooks failed."
 }
 
 // examineRuns returns how long the BPF programs take on average. Only one run in a thousand is

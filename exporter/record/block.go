@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 const (
@@ -133,7 +133,7 @@ func (b *block) decodeSteps() iter.Seq[step] {
 			}
 
 			verdicts := next()
-			s.shortage = shortage.Scope(verdicts &^ (harmedBit | mayMissBit | harmlessWaitBit | explainedBit | serverBit))
+			s.shortage = evidence.MemoryScope(verdicts &^ (harmedBit | mayMissBit | harmlessWaitBit | explainedBit | serverBit))
 			s.waitIsHarmless = verdicts&harmlessWaitBit != 0
 			s.throttlingExplained = verdicts&explainedBit != 0
 			s.isServer = verdicts&serverBit != 0

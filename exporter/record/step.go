@@ -9,7 +9,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 // The recorded counters. Times are in seconds.
@@ -47,7 +47,7 @@ type counters struct {
 	measuredBits uint32
 
 	// These are the sampler's latest verdicts.
-	stallShortage, killShortage shortage.Scope
+	stallShortage, killShortage evidence.MemoryScope
 	waitIsHarmless              bool
 	throttlingExplained         bool
 	isServer                    bool
@@ -143,7 +143,7 @@ type step struct {
 	neighborWaits []sampler.Culprit // the neighbors that ran while the container waited
 	requests      *event.RecordedRequests
 
-	shortage            shortage.Scope // of the last OOM kill, or else of the stalls
+	shortage            evidence.MemoryScope // of the last OOM kill, or else of the stalls
 	waitIsHarmless      bool
 	throttlingExplained bool
 	isServer            bool

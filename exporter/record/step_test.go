@@ -8,7 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 func TestStepsKeepTheVerdicts(t *testing.T) {
@@ -20,10 +20,10 @@ func TestStepsKeepTheVerdicts(t *testing.T) {
 		if s > 10 {
 			c.Latency = &sampler.Latency{}
 		}
-		c.Memory.Shortage = shortage.Container
+		c.Memory.Shortage = evidence.ScopeContainer
 		c.Memory.Reclaim = &bpf.ReclaimStalls{Memcg: bpf.Histogram{Sum: time.Duration(s) * time.Second}}
 		if s >= 15 {
-			c.Memory.OOM = &bpf.OOMKills{Count: 1, Last: bpf.OOMKill{Shortage: shortage.Node}}
+			c.Memory.OOM = &bpf.OOMKills{Count: 1, Last: bpf.OOMKill{Shortage: evidence.ScopeNode}}
 		}
 		return one(c)
 	})

@@ -2,13 +2,13 @@ package sampler
 
 import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // This file keeps the model's limits for a Docker container within the machine's CPUs.
 
 func (st *state) highestLimit() float64 {
-	return service.HighestLimit(st.out.Group.Path, max(st.out.NodeCPUs, st.out.CPUs))
+	return owner.HighestLimit(st.out.Group.Path, max(st.out.NodeCPUs, st.out.CPUs))
 }
 
 func (n *LimitNeeded) capAt(highest float64) {

@@ -3,17 +3,15 @@ package sampler
 import (
 	"slices"
 	"time"
-
-	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
 )
 
 // history is the bounded series of one cgroup's samples, oldest first. If consecutive samples are
 // equal, only the first and the last are kept, because most cgroups are idle most of the time.
-type history struct{ gap.Series }
+type history struct{ GapSeries }
 
 // addPoint appends a sample and drops the samples that are older than the given retention time. A
 // counter that decreased belongs to a new cgroup, so in that case all earlier samples are dropped.
-func (h *history) addPoint(p gap.Point, retention time.Duration) {
+func (h *history) addPoint(p GapPoint, retention time.Duration) {
 	if n := len(h.Points); n > 0 {
 		last := h.Points[n-1]
 		decreased := p.Used < last.Used || p.Throttled < last.Throttled ||
@@ -41,7 +39,7 @@ func (h *history) addPoint(p gap.Point, retention time.Duration) {
 }
 
 // hasSameCounters reports whether p has the same counters as the i-th sample.
-func (h *history) hasSameCounters(i int, p gap.Point) bool {
+func (h *history) hasSameCounters(i int, p GapPoint) bool {
 	p.At = h.Points[i].At
 	return h.Points[i] == p
 }
@@ -58,11 +56,11 @@ func (h *history) setMeasuredFields(used, throttled, waited bool) {
 }
 
 // windowStart returns the oldest sample of the trailing window. interval is the time between samples.
-func (h *history) windowStart(length, interval time.Duration) gap.Point {
+func (h *history) windowStart(length, interval time.Duration) GapPoint {
 	newest := h.Points[len(h.Points)-1].At
 	start := newest - length
 	tolerance := interval / 2
-	i := slices.IndexFunc(h.Points, func(p gap.Point) bool { return p.At >= start-tolerance })
+	i := slices.IndexFunc(h.Points, func(p GapPoint) bool { return p.At >= start-tolerance })
 	p := h.Points[i]
 
 	// An idle stretch keeps only its first and last sample. If p ends such a stretch, p's counters were

@@ -7,17 +7,15 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
 )
 
 // Dropping equal samples from a history must not change the results.
 func TestHistoryCompactsEqualSamples(t *testing.T) {
 	const window, keep = 20 * time.Second, 40 * time.Second
 	random := rand.New(rand.NewPCG(1, 2))
-	short := history{Series: gap.Series{HasUsed: true, HasThrottled: true, HasWaited: true}}
+	short := history{GapSeries: GapSeries{HasUsed: true, HasThrottled: true, HasWaited: true}}
 	whole := short
-	var p gap.Point
+	var p GapPoint
 	fewer := 0
 	for n := range 2000 {
 		p.At += time.Second
@@ -39,7 +37,7 @@ func TestHistoryCompactsEqualSamples(t *testing.T) {
 			Waited: p.Waited - whole.Points[from].Waited,
 		}
 		require.Equal(t, want, *short.throttlingOver(window, time.Second), "sample %d", n)
-		w := gap.Window{From: max(time.Second, p.At-keep+300*time.Millisecond), To: p.At - 200*time.Millisecond}
+		w := GapWindow{From: max(time.Second, p.At-keep+300*time.Millisecond), To: p.At - 200*time.Millisecond}
 		wantParts, wantOK := whole.Parts(w, 4, nil)
 		gotParts, gotOK := short.Parts(w, 4, nil)
 		require.Equal(t, wantOK, gotOK)

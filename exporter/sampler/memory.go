@@ -8,7 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 // Memory holds a cgroup's memory and pressure values.
@@ -18,7 +18,7 @@ type Memory struct {
 	Pressure *cgroup.Pressure
 	Reclaim  *bpf.ReclaimStalls
 	// Shortage says whose memory was recently short. It explains stalls. Each OOM kill has its own scope.
-	Shortage shortage.Scope
+	Shortage evidence.MemoryScope
 	// OOM counts the kills in all cgroups that had the container's name, so that the count survives a
 	// restart of the container.
 	OOM *bpf.OOMKills

@@ -15,7 +15,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 )
 
 // Neighbour identifies a container that occupied a CPU for which some container was waiting. The
@@ -36,7 +36,7 @@ const (
 	NodeNeighbour = "node"
 	// OtherNeighbour stands for unknown neighbors, and for neighbors that ran too little to be listed
 	// by name.
-	OtherNeighbour = waiting.Unnamed
+	OtherNeighbour = cause.Unnamed
 )
 
 // Culprit is a neighbor together with the time that a container waited for this neighbor. The time
@@ -58,7 +58,7 @@ func (c *Container) Waiting(earlierGroups WaitGroups, earlierCulprits []Culprit)
 		earlierCulprits = nil
 	}
 
-	var t waiting.Tally
+	var t cause.WaitTally
 	t.Add((current.total() - earlierGroups.total()).Seconds(), event.RecordedGroups{
 		OwnSeconds:    max(0, current.Own-earlierGroups.Own).Seconds(),
 		PodsSeconds:   max(0, current.Pods-earlierGroups.Pods).Seconds(),

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/exporter/threads"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
@@ -134,10 +134,10 @@ func TestTracedRequestsNeverGetAQueueTime(t *testing.T) {
 
 func TestAnExecProbeIsNotQueuedWork(t *testing.T) {
 	s := startServer("Deployment", time.Hour, 0)
-	history := &quotause.History{}
+	history := &threads.History{}
 	s.groups[serverID].out.QuotaUse = history
 
-	var period quotause.Period
+	var period threads.Period
 	for i := range uint32(120) {
 		period.Add(history, &bpf.ThreadSample{At: s.m.elapsed, Entered: s.m.elapsed, CPU: time.Millisecond, Periods: i, ThrottledPeriods: i}, s.m.wall)
 		require.False(t, s.serve(t, 1, queuing(traffic{})).KeepsQueuing)

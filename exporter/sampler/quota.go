@@ -7,8 +7,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/exporter/internal/quotause"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/exporter/threads"
 )
 
 // startPrecision covers the rounding of a container's start time to whole seconds.
@@ -24,9 +24,9 @@ var _ threadSampler = (*bpf.Tracer)(nil)
 // quotaState is what a group needs to find out what uses its quota.
 type quotaState struct {
 	probes []pods.ExecProbe
-	own    quotause.Period
+	own    threads.Period
 	// nested belongs to the cgroup nestedID, which repeats the container's limit (see joinNested).
-	nested   quotause.Period
+	nested   threads.Period
 	nestedID uint64
 }
 
@@ -75,7 +75,7 @@ func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
 	}
 
 	if st.out.QuotaUse == nil {
-		st.out.QuotaUse = &quotause.History{}
+		st.out.QuotaUse = &threads.History{}
 	}
 	st.out.QuotaUse.SetProbes(st.quota.probes)
 	period.Add(st.out.QuotaUse, sample, boot.Add(sample.At))
@@ -83,7 +83,7 @@ func (st *state) addThreadSample(sample *bpf.ThreadSample, boot time.Time) {
 
 // findPeriod returns the open period of a sample's quota. It returns nil unless that quota is the limit of
 // the container or of its pod. sample.Limited is the ID of the cgroup that has the quota.
-func (st *state) findPeriod(sample *bpf.ThreadSample) *quotause.Period {
+func (st *state) findPeriod(sample *bpf.ThreadSample) *threads.Period {
 	if sample.Limited == uint64(st.out.Group.ID) {
 		return &st.quota.own
 	}
@@ -100,7 +100,7 @@ func (st *state) findPeriod(sample *bpf.ThreadSample) *quotause.Period {
 	}
 	if st.quota.nestedID != sample.Limited {
 		st.quota.nestedID = sample.Limited
-		st.quota.nested = quotause.Period{}
+		st.quota.nested = threads.Period{}
 	}
 
 	return &st.quota.nested

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 )
 
@@ -83,7 +82,7 @@ func (st *state) computeGap(s *Sampler, now time.Time, elapsed time.Duration) {
 	last := st.Points[len(st.Points)-1].At
 	for _, u := range st.out.Reported {
 		end := elapsed + u.At.Sub(now) // on the monotonic clock
-		window := gap.Window{From: snapToEnd(end-u.Window, first), To: snapToEnd(end, last)}
+		window := GapWindow{From: snapToEnd(end-u.Window, first), To: snapToEnd(end, last)}
 		if window.From < s.clockJumpedAt {
 			continue // the wall clock was changed after the window began
 		}
@@ -102,7 +101,7 @@ func (st *state) computeGap(s *Sampler, now time.Time, elapsed time.Duration) {
 	}
 
 	// No report is usable, so use the trailing window.
-	window := gap.Window{From: st.windowStart(s.Window, s.Interval).At, To: last}
+	window := GapWindow{From: st.windowStart(s.Window, s.Interval).At, To: last}
 	if parts, ok := st.Parts(window, cpus, nil); ok {
 		st.out.Gap = &parts
 	}

@@ -9,13 +9,13 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 const (
 	// shortageHold is how long a shortage explains stalls. It covers the windows of findings and pages.
 	shortageHold = 2 * time.Minute
-	// fullAncestorRatio is higher than shortage.FullRatio, because file cache keeps many nodes almost full.
+	// fullAncestorRatio is higher than evidence.MemoryFullRatio, because file cache keeps many nodes almost full.
 	fullAncestorRatio = 0.98
 )
 
@@ -41,7 +41,7 @@ func (s *Sampler) reclaimSinceRead(st *state) (r reclaimTimes) {
 
 // hasUnexplainedStall reports whether the memory files are needed at once, so that the first event has a cause.
 func (s *Sampler) hasUnexplainedStall(st *state) bool {
-	return s.Memory && st.out.Memory.Shortage == shortage.Unknown && s.reclaimSinceRead(st).isNotable()
+	return s.Memory && st.out.Memory.Shortage == evidence.ScopeUnknown && s.reclaimSinceRead(st).isNotable()
 }
 
 // judgeShortage decides whose memory is short, after a group's memory files were read.
@@ -51,7 +51,7 @@ func (s *Sampler) hasUnexplainedStall(st *state) bool {
 func (s *Sampler) judgeShortage(st *state, reclaim reclaimTimes, earlier *cgroup.MemoryCounts) {
 	m := &st.out.Memory
 	if s.elapsed-st.shortageSeenAt > shortageHold {
-		m.Shortage = shortage.Unknown
+		m.Shortage = evidence.ScopeUnknown
 	}
 	if m.Stat == nil {
 		return
@@ -59,19 +59,19 @@ func (s *Sampler) judgeShortage(st *state, reclaim reclaimTimes, earlier *cgroup
 
 	hitOwnLimit := earlier != nil && m.Counts != nil && countLimitHits(m.Counts) > countLimitHits(earlier)
 	// The usage can fall between two readings, for example when the container deletes files.
-	wasAtOwnLimit := m.Shortage == shortage.Container
+	wasAtOwnLimit := m.Shortage == evidence.ScopeContainer
 
-	var found shortage.Scope
+	var found evidence.MemoryScope
 	switch {
 	case reclaim.isNotable() && reclaim.direct > reclaim.memcg:
-		found = shortage.Node
-	case hitOwnLimit, isFull(*m.Stat, shortage.FullRatio):
-		found = shortage.Container
+		found = evidence.ScopeNode
+	case hitOwnLimit, isFull(*m.Stat, evidence.MemoryFullRatio):
+		found = evidence.ScopeContainer
 	case reclaim.isNotable() && !wasAtOwnLimit:
 		found = s.findFullAncestor(st)
 	}
 
-	if found != shortage.Unknown {
+	if found != evidence.ScopeUnknown {
 		m.Shortage = found
 		st.shortageSeenAt = s.elapsed
 	}
@@ -85,12 +85,12 @@ func isFull(stat cgroup.MemoryStat, ratio float64) bool {
 	return stat.Limit > 0 && float64(stat.Usage) >= ratio*float64(stat.Limit)
 }
 
-func (s *Sampler) findFullAncestor(st *state) shortage.Scope {
+func (s *Sampler) findFullAncestor(st *state) evidence.MemoryScope {
 	return s.findAncestor(st, func(stat cgroup.MemoryStat) bool { return isFull(stat, fullAncestorRatio) })
 }
 
 // findAncestor returns the scope of a group's nearest ancestor whose memory matches.
-func (s *Sampler) findAncestor(st *state, matches func(cgroup.MemoryStat) bool) shortage.Scope {
+func (s *Sampler) findAncestor(st *state, matches func(cgroup.MemoryStat) bool) evidence.MemoryScope {
 	g := st.out.Group
 	for dir := path.Dir(g.Path); len(dir) > 1; dir = path.Dir(dir) {
 		stat, ok, err := s.Tree.Memory(cgroup.Group{Path: dir})
@@ -100,21 +100,21 @@ func (s *Sampler) findAncestor(st *state, matches func(cgroup.MemoryStat) bool) 
 
 		isPod := g.Kind == cgroup.KindContainer && dir == path.Dir(g.Path)
 		if isPod || g.PodUID == "" {
-			return shortage.Parent
+			return evidence.ScopeParent
 		}
-		return shortage.Node
+		return evidence.ScopeNode
 	}
-	return shortage.Unknown
+	return evidence.ScopeUnknown
 }
 
 // judgeKill decides whose memory ran out. The victim ran in the cgroup victimID, which is the group's own cgroup
 // or a nested cgroup. The group's files may be gone or outdated, so the limits from the probe come first.
-func (s *Sampler) judgeKill(st *state, victimID cgroup.ID, kill bpf.OOMKill) shortage.Scope {
+func (s *Sampler) judgeKill(st *state, victimID cgroup.ID, kill bpf.OOMKill) evidence.MemoryScope {
 	if kill.Scope == bpf.OOMNode {
-		return shortage.Node
+		return evidence.ScopeNode
 	}
 	if kill.Scope == bpf.OOMUnknown {
-		return shortage.Unknown
+		return evidence.ScopeUnknown
 	}
 
 	hasLimitOfKill := func(stat cgroup.MemoryStat) bool { return stat.Limit == kill.LimitBytes }
@@ -128,8 +128,8 @@ func (s *Sampler) judgeKill(st *state, victimID cgroup.ID, kill bpf.OOMKill) sho
 	}
 
 	// Containers inherit a pod-level limit, and can fill it together.
-	if hasLimitOfKill(victim) && !isFull(victim, shortage.FullRatio) {
-		return cmp.Or(s.findAncestor(st, hasLimitOfKill), shortage.Container)
+	if hasLimitOfKill(victim) && !isFull(victim, evidence.MemoryFullRatio) {
+		return cmp.Or(s.findAncestor(st, hasLimitOfKill), evidence.ScopeContainer)
 	}
-	return shortage.Container
+	return evidence.ScopeContainer
 }

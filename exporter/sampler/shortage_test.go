@@ -8,7 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 // containerOnNode returns a sampler for a container with the limit 100, on a node with 1000 allocatable bytes.
@@ -24,7 +24,7 @@ func containerOnNode(usage uint64, pod cgroup.MemoryStat, nodeUsage uint64) (*ma
 	return m, s
 }
 
-func (s sampling) reclaimFor(seconds int, each reclaimTimes) shortage.Scope {
+func (s sampling) reclaimFor(seconds int, each reclaimTimes) evidence.MemoryScope {
 	for range seconds {
 		total := s.m.reclaims[1]
 		total.Memcg.Sum += each.memcg
@@ -43,15 +43,15 @@ func TestWhoseMemoryAStallLacks(t *testing.T) {
 	for name, c := range map[string]struct {
 		usage, podUsage, nodeUsage uint64
 		reclaim                    reclaimTimes
-		want                       shortage.Scope
+		want                       evidence.MemoryScope
 	}{
-		"its own limit": {99, 99, 500, atLimit, shortage.Container},
-		"its own limit, and the node is full of cache": {99, 99, 999, atLimit, shortage.Container},
-		"the pod's limit":        {50, 150, 500, atLimit, shortage.Parent},
-		"the allocatable memory": {50, 50, 999, atLimit, shortage.Node},
-		"the machine":            {50, 50, 500, onMachine, shortage.Node},
-		"the machine, and the container is full of cache": {99, 99, 500, onMachine, shortage.Node},
-		"nothing is full any more":                        {50, 50, 900, atLimit, shortage.Unknown},
+		"its own limit": {99, 99, 500, atLimit, evidence.ScopeContainer},
+		"its own limit, and the node is full of cache": {99, 99, 999, atLimit, evidence.ScopeContainer},
+		"the pod's limit":        {50, 150, 500, atLimit, evidence.ScopeParent},
+		"the allocatable memory": {50, 50, 999, atLimit, evidence.ScopeNode},
+		"the machine":            {50, 50, 500, onMachine, evidence.ScopeNode},
+		"the machine, and the container is full of cache": {99, 99, 500, onMachine, evidence.ScopeNode},
+		"nothing is full any more":                        {50, 50, 900, atLimit, evidence.ScopeUnknown},
 	} {
 		_, s := containerOnNode(c.usage, cgroup.MemoryStat{Usage: c.podUsage, Limit: 150}, c.nodeUsage)
 		assert.Equal(t, c.want, s.reclaimFor(fullEvery, c.reclaim), name)
@@ -63,12 +63,12 @@ func TestShortageFollowsTheUsage(t *testing.T) {
 	m, s := containerOnNode(10, cgroup.MemoryStat{}, 999)
 
 	m.memory[1] = cgroup.MemoryStat{Usage: 100, Limit: 100}
-	assert.Equal(t, shortage.Container, s.reclaimFor(1, atLimit), "the first stall has a cause")
+	assert.Equal(t, evidence.ScopeContainer, s.reclaimFor(1, atLimit), "the first stall has a cause")
 
 	m.memory[1] = cgroup.MemoryStat{Usage: 10, Limit: 100}
-	assert.Equal(t, shortage.Container, s.reclaimFor(30, atLimit), "a dip does not blame the node")
-	assert.Equal(t, shortage.Node, s.reclaimFor(120, atLimit))
-	assert.Equal(t, shortage.Unknown, s.reclaimFor(150, reclaimTimes{}))
+	assert.Equal(t, evidence.ScopeContainer, s.reclaimFor(30, atLimit), "a dip does not blame the node")
+	assert.Equal(t, evidence.ScopeNode, s.reclaimFor(120, atLimit))
+	assert.Equal(t, evidence.ScopeUnknown, s.reclaimFor(150, reclaimTimes{}))
 }
 
 func TestWhoseMemoryAKillLacked(t *testing.T) {
@@ -80,18 +80,18 @@ func TestWhoseMemoryAKillLacked(t *testing.T) {
 	for name, c := range map[string]struct {
 		victim, podLimit uint64
 		kill             bpf.OOMKill
-		want             shortage.Scope
+		want             evidence.MemoryScope
 	}{
-		"its own limit":                   {own, 150, inCgroup(100, 100, 100), shortage.Container},
-		"a limit that was not read yet":   {own, 150, inCgroup(64, 64, 64), shortage.Container},
-		"the only container of a pod":     {own, 100, inCgroup(100, 100, 98), shortage.Container},
-		"an inherited pod-level limit":    {own, 100, inCgroup(100, 100, 50), shortage.Parent},
-		"the pod's limit":                 {own, 150, inCgroup(150, 100, 50), shortage.Parent},
-		"the allocatable memory":          {own, 100, inCgroup(1000, 100, 50), shortage.Node},
-		"the machine":                     {own, 100, bpf.OOMKill{Scope: bpf.OOMNode, LimitBytes: 100}, shortage.Node},
-		"no scope":                        {own, 100, bpf.OOMKill{LimitBytes: 100, OwnLimitBytes: 100}, shortage.Unknown},
-		"a nested cgroup without a limit": {nested, 100, inCgroup(100, 0, 50), shortage.Container},
-		"the limit of a nested cgroup":    {nested, 100, inCgroup(20, 20, 20), shortage.Unknown},
+		"its own limit":                   {own, 150, inCgroup(100, 100, 100), evidence.ScopeContainer},
+		"a limit that was not read yet":   {own, 150, inCgroup(64, 64, 64), evidence.ScopeContainer},
+		"the only container of a pod":     {own, 100, inCgroup(100, 100, 98), evidence.ScopeContainer},
+		"an inherited pod-level limit":    {own, 100, inCgroup(100, 100, 50), evidence.ScopeParent},
+		"the pod's limit":                 {own, 150, inCgroup(150, 100, 50), evidence.ScopeParent},
+		"the allocatable memory":          {own, 100, inCgroup(1000, 100, 50), evidence.ScopeNode},
+		"the machine":                     {own, 100, bpf.OOMKill{Scope: bpf.OOMNode, LimitBytes: 100}, evidence.ScopeNode},
+		"no scope":                        {own, 100, bpf.OOMKill{LimitBytes: 100, OwnLimitBytes: 100}, evidence.ScopeUnknown},
+		"a nested cgroup without a limit": {nested, 100, inCgroup(100, 0, 50), evidence.ScopeContainer},
+		"the limit of a nested cgroup":    {nested, 100, inCgroup(20, 20, 20), evidence.ScopeUnknown},
 	} {
 		m, s := containerOnNode(10, cgroup.MemoryStat{Limit: c.podLimit}, 0)
 		c.kill.At = m.elapsed

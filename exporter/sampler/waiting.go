@@ -6,7 +6,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 )
 
 const (
@@ -61,9 +61,9 @@ func (w *recentWaits) judge(c *Container, canTraceRequests bool, now time.Durati
 		return
 	}
 
-	var tally waiting.Tally
+	var tally cause.WaitTally
 	tally.Add(w.waitSeconds, w.groups)
-	causes := waiting.Attribute(waiting.Subject{}, tally.Contention())
+	causes := cause.AttributeWaiting(cause.Waiter{}, tally.Contention())
 	if !causes.WaitsLargelyForItself() {
 		return
 	}
@@ -80,5 +80,5 @@ func (w *recentWaits) judge(c *Container, canTraceRequests bool, now time.Durati
 // mostlyWaits reports whether threads wait long enough for an alert. Like the alert, it includes throttled time.
 func (t *Throttling) mostlyWaits() bool {
 	waited := t.Waited + t.WaitedThrottled
-	return waited >= t.Used && waited.Seconds() >= waiting.MinSecondsPerSecond*t.Window.Seconds()
+	return waited >= t.Used && waited.Seconds() >= cause.MinWaitPerSecond*t.Window.Seconds()
 }

@@ -196,7 +196,7 @@ func (i *instance) fatalSignal(restart *pods.Restart) *sampler.Kill {
 	return kill
 }
 
-// endedByOOMKill reports whether the OOM killer terminated the instance. restart.OutOfMemory is not enough,
+// endedByOOMKill reports whether the OOM killer terminated the instance. enrich.OutOfMemory is not enough,
 // because runtimes set it after any OOM kill in the container, even if the container ran for days afterward.
 func (i *instance) endedByOOMKill(restart *pods.Restart, gotFatalSignal, oomProbeAttached bool) bool {
 	sawOOMKill := !i.oomKilledAt.IsZero()

@@ -9,7 +9,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // killHold is how long the condition stays active after an OOM kill.
@@ -36,7 +35,7 @@ type memoryFollower struct {
 
 // memoryCause holds the facts that decide the advice.
 type memoryCause struct {
-	scope           shortage.Scope
+	scope           evidence.MemoryScope
 	onlyUnusedCache bool
 }
 
@@ -195,9 +194,9 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 	}
 
 	p.sentCause = p.findCause(&c.Memory)
-	out.AtOwnMemoryLimit = oneIf(p.sentCause.scope == shortage.Container)
-	out.AtParentMemoryLimit = oneIf(p.sentCause.scope == shortage.Parent)
-	out.NodeShortOfMemory = oneIf(p.sentCause.scope == shortage.Node)
+	out.AtOwnMemoryLimit = oneIf(p.sentCause.scope == evidence.ScopeContainer)
+	out.AtParentMemoryLimit = oneIf(p.sentCause.scope == evidence.ScopeParent)
+	out.NodeShortOfMemory = oneIf(p.sentCause.scope == evidence.ScopeNode)
 
 	for _, u := range c.Reported {
 		if u.MemoryBytes != nil {
@@ -220,7 +219,7 @@ func (p *memoryFollower) event(head event.Head, c *sampler.Container) event.Even
 		out.OOMNode = out.NodeShortOfMemory
 
 		// A slow node may have read the cgroup's files before the runtime set the limit.
-		if out.MemoryLimitBytes == nil && oom.Last.Shortage == shortage.Container {
+		if out.MemoryLimitBytes == nil && oom.Last.Shortage == evidence.ScopeContainer {
 			out.MemoryLimitBytes = out.OOMLimitBytes
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 func withMemory(m sampler.Memory) []sampler.Container {
@@ -141,7 +141,7 @@ func TestQueueKeepsTypesApart(t *testing.T) {
 func TestMemoryReportsAChangedCause(t *testing.T) {
 	backupUntil := func(change func(*sampler.Memory)) func(int) []sampler.Container {
 		return func(s int) []sampler.Container {
-			m := sampler.Memory{Reclaim: reclaiming(0.2, s), Shortage: shortage.Container, Stat: &cgroup.MemoryStat{Limit: 100e6, HasRefaults: true}}
+			m := sampler.Memory{Reclaim: reclaiming(0.2, s), Shortage: evidence.ScopeContainer, Stat: &cgroup.MemoryStat{Limit: 100e6, HasRefaults: true}}
 			if s >= 60 {
 				change(&m)
 			}
@@ -151,24 +151,24 @@ func TestMemoryReportsAChangedCause(t *testing.T) {
 
 	play(t, DefaultConfig(), []scenario{
 		{"no change", 100, backupUntil(func(*sampler.Memory) {}), []string{"10s active"}},
-		{"the node fills up", 100, backupUntil(func(m *sampler.Memory) { m.Shortage = shortage.Node }), []string{"10s active", "1m0s active"}},
+		{"the node fills up", 100, backupUntil(func(m *sampler.Memory) { m.Shortage = evidence.ScopeNode }), []string{"10s active", "1m0s active"}},
 		{"it rereads files", 100, backupUntil(func(m *sampler.Memory) { m.Stat.Refaults = 1e6 }), []string{"10s active", "1m0s active"}},
 	})
 }
 
 func TestKillHasItsOwnScopeAndLimit(t *testing.T) {
-	killed := func(scope shortage.Scope) event.MemoryPressure {
+	killed := func(scope evidence.MemoryScope) event.MemoryPressure {
 		_, events := observe(DefaultConfig(), 1, func(int) []sampler.Container {
 			kill := bpf.OOMKill{At: 1, LimitBytes: 100e6, Shortage: scope}
-			return withMemory(sampler.Memory{Shortage: shortage.Container, OOM: &bpf.OOMKills{Count: 1, Last: kill}})
+			return withMemory(sampler.Memory{Shortage: evidence.ScopeContainer, OOM: &bpf.OOMKills{Count: 1, Last: kill}})
 		})
 		require.Len(t, events, 1)
 		return events[0].(event.MemoryPressure)
 	}
 
-	assert.Equal(t, new(100e6), killed(shortage.Container).MemoryLimitBytes, "the cgroup's files were never read")
+	assert.Equal(t, new(100e6), killed(evidence.ScopeContainer).MemoryLimitBytes, "the cgroup's files were never read")
 
-	byNode := killed(shortage.Node)
+	byNode := killed(evidence.ScopeNode)
 	assert.NotNil(t, byNode.OOMNode)
 	assert.Nil(t, byNode.AtOwnMemoryLimit)
 	assert.Nil(t, byNode.MemoryLimitBytes)

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 )
 
 const (
@@ -206,7 +206,7 @@ func (f *probeFailure) addLongWaits(out *event.ContainerRestart, from time.Time)
 
 	// The waits count if they exceed either threshold. The second is for an idle container, which waits for a
 	// CPU only while it is probed.
-	starvationSeconds := waiting.MinSecondsPerSecond * f.endedAt.Sub(from).Seconds()
+	starvationSeconds := cause.MinWaitPerSecond * f.endedAt.Sub(from).Seconds()
 	allTimeouts := time.Duration(f.probe.Failures) * f.probe.Timeout
 	minSeconds := min(starvationSeconds, allTimeouts.Seconds()/2)
 

@@ -5,11 +5,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/proxytest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 )
 
 func TestSenderUsesNoProxy(t *testing.T) {
-	sender, err := NewSender(SenderConfig{URL: proxytest.Serve(t, "")})
+	sender, err := NewSender(SenderConfig{URL: nettest.ServeProxy(t, "")})
 	require.NoError(t, err)
 
 	response, err := sender.Get(t.Context(), "/")

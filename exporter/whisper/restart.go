@@ -9,7 +9,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 )
 
 // restartHold is how long a container must go without a restart before its crash loop is reported
@@ -157,8 +157,8 @@ func (i *instance) addKillCause(out *event.ContainerRestart, restart *pods.Resta
 		if oom != nil && oom.Last.At > 0 {
 			out.Process = &event.Process{Event: "oom_kill", Comm: oom.Last.Comm, PID: new(uint64(oom.Last.PID))}
 			out.OOMVictimRSSBytes = new(float64(oom.Last.RSSBytes))
-			out.OOMNode = oneIf(oom.Last.Shortage == shortage.Node)
-			out.AtParentMemoryLimit = oneIf(oom.Last.Shortage == shortage.Parent)
+			out.OOMNode = oneIf(oom.Last.Shortage == evidence.ScopeNode)
+			out.AtParentMemoryLimit = oneIf(oom.Last.Shortage == evidence.ScopeParent)
 		}
 		return
 	}

@@ -31,7 +31,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/pipetest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 )
 
 // reply is a response of the operator. With status 0 the connection is refused.
@@ -343,7 +343,7 @@ func TestShutdownDoesNotWaitForAResponse(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		hang := make(chan struct{})
 		defer close(hang)
-		server := pipetest.Serve(t, &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-hang })})
+		server := nettest.ServePipe(t, &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-hang })})
 		s := start(t, SenderConfig{Flush: time.Second}, server.Client().Transport)
 		s.send(time.Second, throttledEvent("a", 90))
 		require.Zero(t, s.QueueLength(), "the event is in flight")

@@ -6,7 +6,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 )
 
 // starvationDelay is how long the waits must stay high before they are reported. It is normal for a
@@ -45,7 +45,7 @@ func (s *starvationFollower) read(now time.Time, c *sampler.Container, was *cond
 
 	t := c.Throttling
 	mostlyThrottled := t.Waited < t.WaitedThrottled
-	waitsNoticeably := t.Waited.Seconds() >= waiting.MinSecondsPerSecond*t.Window.Seconds()
+	waitsNoticeably := t.Waited.Seconds() >= cause.MinWaitPerSecond*t.Window.Seconds()
 	if waitsNoticeably && !mostlyThrottled {
 		result.share = waitShare(t)
 	}

@@ -1,4 +1,3 @@
-// Package annotation finds kernel-gossip's annotations for workloads and namespaces in places where they have no effect.
 package annotation
 
 import (

@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/exporter-toolkit/web"
 	"go.yaml.in/yaml/v2"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
+	"github.com/kernel-gossip/kernel-gossip/internal/input"
 )
 
 // SetVersion sets version.Version to the module's version, which go install embeds in the program.
@@ -74,7 +74,7 @@ func checkFileSizes(app *kingpin.Application) error {
 		if !isReadByLibrary {
 			continue
 		}
-		if err := bounded.CheckFile(flag.String()); err != nil {
+		if err := input.CheckFile(flag.String()); err != nil {
 			return fmt.Errorf("--%s: %w", flag.Name, err)
 		}
 	}
@@ -103,7 +103,7 @@ func CheckWeb(flags *web.FlagConfig) error {
 
 // userWithPlainPassword returns the first user whose password is not a bcrypt hash.
 func userWithPlainPassword(path string) string {
-	content, err := bounded.ReadFile(path)
+	content, err := input.ReadFile(path)
 	if err != nil {
 		return ""
 	}

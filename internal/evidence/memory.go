@@ -1,7 +1,5 @@
 package evidence
 
-import "github.com/kernel-gossip/kernel-gossip/internal/shortage"
-
 // Memory is the evidence of a memory_pressure finding. See event.MemoryPressure.
 type Memory struct {
 	PeriodSeconds       Number `key:"period_seconds"`
@@ -39,30 +37,30 @@ func (m Memory) StalledPercent() Number {
 }
 
 // Shortage returns whose memory ran out. Without an exporter's verdict, only a usage near the limit is evidence.
-func (m Memory) Shortage() shortage.Scope {
+func (m Memory) Shortage() MemoryScope {
 	peak := m.WorkingSetBytes.Max(m.ReportedBytes).Max(m.OOMVictimRSSBytes)
 
 	switch {
 	case m.NodeIsShort == Yes, m.NodeOutOfMemory == Yes:
-		return shortage.Node
+		return ScopeNode
 	case m.AtParentLimit == Yes:
-		return shortage.Parent
-	case m.AtOwnLimit == Yes, peak.Over(m.LimitBytes).AtLeast(shortage.FullRatio) == Yes:
-		return shortage.Container
+		return ScopeParent
+	case m.AtOwnLimit == Yes, peak.Over(m.LimitBytes).AtLeast(MemoryFullRatio) == Yes:
+		return ScopeContainer
 	}
-	return shortage.Unknown
+	return ScopeUnknown
 }
 
 // WithShortage returns the evidence with an exporter's verdict.
-func (m Memory) WithShortage(scope shortage.Scope) Memory {
+func (m Memory) WithShortage(scope MemoryScope) Memory {
 	switch scope {
-	case shortage.Container:
+	case ScopeContainer:
 		m.AtOwnLimit = Yes
-	case shortage.Parent:
+	case ScopeParent:
 		m.AtParentLimit = Yes
-	case shortage.Node:
+	case ScopeNode:
 		m.NodeIsShort = Yes
-	case shortage.Unknown:
+	case ScopeUnknown:
 	}
 	return m
 }
@@ -81,8 +79,8 @@ func (m Memory) EvictsOnlyUnusedCache() bool {
 	rereadPerSecond := m.RefaultedBytes.Over(m.PeriodSeconds).Else(m.RefaultedBytesPerSecond)
 
 	hadKill := m.OOMKills.AtLeast(1) == Yes
-	atOwnLimit := m.Shortage() == shortage.Container
-	workingSetFits := m.WorkingSetBytes.Over(m.LimitBytes).AtLeast(shortage.FullRatio) == No
+	atOwnLimit := m.Shortage() == ScopeContainer
+	workingSetFits := m.WorkingSetBytes.Over(m.LimitBytes).AtLeast(MemoryFullRatio) == No
 	rarelyRereads := rereadPerSecond.AtLeast(FewRefaultsPerSecond*pageBytes) == No
 
 	return atOwnLimit && workingSetFits && rarelyRereads && !hadKill

@@ -13,8 +13,7 @@ import (
 
 	"github.com/prometheus/common/config"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
-	"github.com/kernel-gossip/kernel-gossip/internal/textfile"
+	"github.com/kernel-gossip/kernel-gossip/internal/input"
 )
 
 // cloudAuthentication matches the errors about settings that Prometheus accepts only in remote_write.
@@ -32,9 +31,9 @@ func NewProxiedClient(file, name string) (*http.Client, error) { return newClien
 func newClient(file, name string, useEnvironmentProxy bool) (*http.Client, error) {
 	settings := &config.HTTPClientConfig{EnableHTTP2: true}
 	if file != "" {
-		content, err := bounded.ReadFile(file)
+		content, err := input.ReadFile(file)
 		if err == nil {
-			settings, err = config.LoadHTTPConfig(string(textfile.UTF8(content)))
+			settings, err = config.LoadHTTPConfig(string(input.UTF8(content)))
 		}
 		if err != nil && cloudAuthentication.MatchString(err.Error()) {
 			return nil, fmt.Errorf("the http_config %s uses sigv4, azuread or google_iam, which are not supported; use a token or a signing proxy, as docs/stores.md describes", file)
@@ -107,12 +106,12 @@ func referToFiles(settings *config.HTTPClientConfig) {
 type files struct{}
 
 func (files) Fetch(_ context.Context, path string) (string, error) {
-	content, err := bounded.ReadFile(path)
+	content, err := input.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
 
-	text := string(textfile.UTF8(content))
+	text := string(input.UTF8(content))
 	if strings.ContainsRune(text, 0) {
 		return "", fmt.Errorf("%s is not plain text; save it with the encoding UTF-8", path)
 	}

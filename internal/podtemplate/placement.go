@@ -15,7 +15,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
-	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 )
 
 // Reading the pods of a node costs one request, so the number of inspected nodes is limited.
@@ -34,7 +33,7 @@ var (
 
 // replacement describes the pods that a change of a template replaces.
 type replacement struct {
-	rollout rollout.Rollout
+	rollout Rollout
 	spec    *corev1.PodSpec
 	// pods has the newest pod first.
 	pods       []corev1.Pod

@@ -25,7 +25,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 )
 
 // Workload holds the information from the cluster about one container of a workload.
@@ -39,7 +38,7 @@ type Workload struct {
 	// Lacks reports that the template does not have the container. For the empty container name, it
 	// reports that the template has no pod-level CPU limit.
 	Lacks    bool
-	Rollout  rollout.Rollout
+	Rollout  Rollout
 	Drift    Drift
 	Replicas Replicas
 	// Limited has the names of all containers with a CPU limit, and "" for a pod-level limit.
@@ -111,7 +110,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
 
-	w := Workload{Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Placement: r.placeWithoutTemplate(ctx, id)}
+	w := Workload{Rollout: Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Placement: r.placeWithoutTemplate(ctx, id)}
 	object, err := r.getObject(ctx, id)
 	switch {
 	case apierrors.IsNotFound(err) && r.isCustom(ctx, id):
@@ -127,7 +126,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	}
 
 	w.Reference = &metav1.OwnerReference{APIVersion: APIVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
-	w.Rollout = rollout.Of(object, replicas)
+	w.Rollout = RolloutOf(object, replicas)
 	w.ManagedFields = object.GetManagedFields()
 	w.Revision = isKnativeRevision(object)
 	r.findManager(ctx, object, &w)
@@ -199,7 +198,7 @@ func (r *Reader) readCustom(ctx context.Context, id change.Workload, container s
 	running, pod := r.findRunning(ctx, id, container)
 	id.Kind = cmp.Or(pod.Owner.Kind, id.Kind) // The caller may know the kind only in lower case.
 	w := Workload{
-		Rollout:   rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
+		Rollout:   Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
 		Custom:    true,
 		Replicas:  running,
 		Limited:   pod.limitedContainers(),

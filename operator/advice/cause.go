@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -119,7 +119,7 @@ func blameWaiting(f Finding, w evidence.Window, isThrottled bool) *Cause {
 
 	name := ByNeighbour
 	causes := f.Waiting()
-	if causes.Main() == waiting.Own || w.CPUWait.Harmless == evidence.Yes {
+	if causes.Main() == cause.OwnThreads || w.CPUWait.Harmless == evidence.Yes {
 		name = ByItself
 	}
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // Resources are the values that the API server checks when it validates a new CPU limit.
@@ -60,7 +60,7 @@ func ContainerPatch(container string, sidecar bool, limits, requests map[string]
 // sufficient to build a valid command.
 func resizeCommand(f Finding, milli int64) string {
 	if f.CgroupPath != "" {
-		return service.LimitCommand(f.CgroupPath, milli)
+		return owner.LimitCommand(f.CgroupPath, milli)
 	}
 
 	e := &f.Evidence

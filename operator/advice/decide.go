@@ -7,8 +7,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
-	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -70,7 +70,7 @@ func (f Finding) OwnLimit() (Limit, bool) {
 func (f *Finding) blamesOwnLimit() bool {
 	switch f.SignalType {
 	case event.TypeContainerRestart:
-		return crashloop.Diagnose(evidence.DecodeRestart(f.Evidence.Values)).NeedsHigherLimit()
+		return cause.DiagnoseRestart(evidence.DecodeRestart(f.Evidence.Values)).NeedsHigherLimit()
 	case event.TypeCPUThrottle:
 		return f.Evidence.ThrottlePercentage != nil && !f.inheritsPodLimit() && !f.throttledByPod()
 	}

@@ -4,13 +4,13 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // This file keeps the limit of a Docker container within its machine's CPUs, whoever has computed that limit.
 
 func (f *Finding) highestLimit() float64 {
-	return service.HighestLimit(f.CgroupPath, int(ptr.Deref(f.Evidence.NodeCPUs, 0)))
+	return owner.HighestLimit(f.CgroupPath, int(ptr.Deref(f.Evidence.NodeCPUs, 0)))
 }
 
 // hasHighestLimit reports whether Docker rejects any higher limit, or may do so if the machine's CPUs are unknown.

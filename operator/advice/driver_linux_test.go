@@ -11,7 +11,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/exporter/allow"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 )
 
 // A driver's module stays critical until the user adds the rule from the finding or the runbook. That rule
@@ -21,7 +21,7 @@ func TestDriverGetsItsRuleForTheAllowFile(t *testing.T) {
 	findRule := regexp.MustCompile(`\{namespaces: .*\}`).FindString
 	runbook, err := os.ReadFile("../../rules/runbooks/KernelGossipHostTampering.md")
 	require.NoError(t, err)
-	defaults, err := allow.Parse(nil)
+	defaults, err := whisper.ParseAllowlist(nil)
 	require.NoError(t, err)
 
 	for _, namespace := range []string{"openebs", "null"} {
@@ -32,7 +32,7 @@ func TestDriverGetsItsRuleForTheAllowFile(t *testing.T) {
 		rule := findRule(a.Recommendations[0].Reason)
 		assert.Equal(t, strings.ReplaceAll(findRule(string(runbook)), "NAMESPACE", namespace), rule)
 
-		list, err := allow.Parse([]byte("rules:\n  - " + rule))
+		list, err := whisper.ParseAllowlist([]byte("rules:\n  - " + rule))
 		require.NoError(t, err)
 		assert.Equal(t, events{bpf.SecurityModuleLoad: true}, list.Events(namespace, nil))
 		assert.Equal(t, events{}, list.Events("shop", nil))

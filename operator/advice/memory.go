@@ -6,7 +6,6 @@ import (
 	"math"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // Actions on memory.
@@ -55,7 +54,7 @@ func adviseOnMemory(f Finding) Advice {
 
 	if known {
 		line := fmt.Sprintf("Memory pressure detected: stalled %.1f%% of the time while reclaiming memory", stalledPercent)
-		if kills == 0 && m.Shortage() != shortage.Unknown {
+		if kills == 0 && m.Shortage() != evidence.ScopeUnknown {
 			line += ", because " + cause
 		}
 		a.Insights = append(a.Insights, line)
@@ -96,13 +95,13 @@ func (a *Advice) addMemoryFixes(m evidence.Memory, inPod bool) {
 
 	var fix string
 	switch {
-	case scope == shortage.Node && !inPod:
+	case scope == evidence.ScopeNode && !inPod:
 		fix = "Find out what uses the machine's memory. Limit that usage, or add memory."
-	case scope == shortage.Node:
+	case scope == evidence.ScopeNode:
 		fix = "Requests decide how many pods share a node and which are killed first (oom_score_adj). Request what the pods really use, or spread them."
-	case scope == shortage.Parent && inPod:
+	case scope == evidence.ScopeParent && inPod:
 		fix = "The pod's containers and memory-backed volumes share that limit. Raise it, or reduce their usage."
-	case scope == shortage.Parent:
+	case scope == evidence.ScopeParent:
 		fix = "Raise that limit, for example with MemoryMax of the systemd slice, or reduce the usage of the cgroups that share it."
 	default:
 		a.addContainerMemoryFixes(m, inPod)
@@ -121,7 +120,7 @@ func (a *Advice) addContainerMemoryFixes(m evidence.Memory, inPod bool) {
 	kills := orZero(m.OOMKills)
 	growth := orZero(m.GrowthBytesPerHour)
 	limit := orZero(m.LimitBytes)
-	atOwnLimit := m.Shortage() == shortage.Container
+	atOwnLimit := m.Shortage() == evidence.ScopeContainer
 
 	switch {
 	case growth > 0:
@@ -191,7 +190,7 @@ func describeOOMKills(m evidence.Memory, kills float64, cause string) string {
 
 	if rss := orZero(m.OOMVictimRSSBytes); rss > 0 {
 		line += last + " used " + formatBytes(rss)
-		if limit := orZero(m.OOMLimitBytes); limit > 0 && m.Shortage() != shortage.Node {
+		if limit := orZero(m.OOMLimitBytes); limit > 0 && m.Shortage() != evidence.ScopeNode {
 			line += " under a limit of " + formatBytes(limit)
 		}
 

@@ -4,31 +4,31 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 // explainProbeFailure explains a restart after a failed liveness or startup probe. It describes what the
 // kubelet did, what the kernel measured while the probe was failing, and what follows from that.
-func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) Advice {
-	a := Advice{Severity: severity.OfRestart(d)}
+func explainProbeFailure(f Finding, r evidence.Restart, d cause.Diagnosis) Advice {
+	a := Advice{Severity: harm.SeverityOfRestart(d)}
 	sidecar := describeSidecar(f.Evidence.ThrottledSidecar, r.Failing)
 	var verdict, caveat string
 	switch {
-	case d.Cause == crashloop.CPULimit:
+	case d.Cause == cause.CPULimit:
 		fix, clause := raiseForProbe(f)
 		verdict = fmt.Sprintf("%s, so the CPU limit is the likely cause: %s", describeThrottlingDuringProbe(r), clause)
 		caveat, fix.Confidence = hangCaveat(r)
 		a.Recommendations = []Recommendation{fix}
-	case d.Cause == crashloop.Neighbor:
+	case d.Cause == cause.Neighbor:
 		verdict = fmt.Sprintf("The container waited for a CPU %.0f%% of the time that it was runnable, so CPU contention is the likely cause", r.Failing.CPUWaitPercent.Or(0))
 		verdict = joinSentences(verdict, f.Waiting().Sentence())
 		if before, known := r.Failing.CPUWaitBeforePercent.Get(); known {
 			caveat = fmt.Sprintf("While the probe still passed, the container waited for a CPU %.0f%% of the time that it was runnable. If it restarts on an idle node too, look for a hang in the application", before)
 		}
 		a.Recommendations = adviseOnStarvation(f).Recommendations
-	case d.Throttling == crashloop.Contributed:
+	case d.Throttling == cause.Contributed:
 		fix, clause := raiseForProbe(f)
 		verdict = fmt.Sprintf("%s, so the CPU limit likely contributed but may not be the only cause. To rule it out, %s", describeThrottlingDuringProbe(r), clause)
 		caveat, _ = hangCaveat(r)
@@ -39,7 +39,7 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 		sidecar = "" // It needs no insight of its own.
 	case d.ApplicationAtFault():
 		verdict = "The container was neither throttled nor waiting for a CPU long enough to explain the failure, so the cause is in the application or in something that it depends on. " + previousLogsHint
-	case crashloop.WaitedAsBefore(r.Failing) && d.Throttling == crashloop.RuledOut && !d.MemoryStalled:
+	case cause.WaitedAsBefore(r.Failing) && d.Throttling == cause.RuledOut && !d.MemoryStalled:
 		verdict = fmt.Sprintf("The cause is unknown. The container waited about as much for a CPU while the probe still passed (%.0f%% of its runnable time, and then %.0f%%). Look for a hang in the application. %s",
 			r.Failing.CPUWaitBeforePercent.Or(0), r.Failing.CPUWaitPercent.Or(0), previousLogsHint)
 	default:
@@ -62,7 +62,7 @@ func explainProbeFailure(f Finding, r evidence.Restart, d crashloop.Diagnosis) A
 
 // describeKill returns a text such as "Killed by the kubelet. Its liveness probe (1 s) failed 3 times". The
 // duration is the probe's timeout.
-func describeKill(p evidence.Probe, d crashloop.Diagnosis) string {
+func describeKill(p evidence.Probe, d cause.Diagnosis) string {
 	timeout, settingsKnown := p.TimeoutSeconds.Positive()
 	probe := "probe"
 	if p.Startup == evidence.Yes {
@@ -136,7 +136,7 @@ func describeProbeChange(f *Finding) string {
 func hangCaveat(r evidence.Restart) (string, Confidence) {
 	const nextStep = "If the restarts continue at the higher limit, look for a hang in the application"
 	before := r.Failing.ThrottledBeforePercent.Or(0)
-	switch wasAlreadyThrottled := crashloop.ThrottledAsBefore(r.Failing); {
+	switch wasAlreadyThrottled := cause.ThrottledAsBefore(r.Failing); {
 	case wasAlreadyThrottled == evidence.Yes:
 		return fmt.Sprintf("The container was already throttled %.0f%% of the time while the probe still passed, so the throttling does not rule out a deadlock. %s", before, nextStep), Low
 	case r.Probe.Startup == evidence.Yes:
@@ -150,9 +150,9 @@ func hangCaveat(r evidence.Restart) (string, Confidence) {
 
 // openQuestions returns sentences that explain why the cause can't be attributed to the
 // application.
-func openQuestions(r evidence.Restart, d crashloop.Diagnosis) (sentences []string) {
+func openQuestions(r evidence.Restart, d cause.Diagnosis) (sentences []string) {
 	switch {
-	case d.Throttling == crashloop.RuledOut:
+	case d.Throttling == cause.RuledOut:
 		sentences = append(sentences, "Throttling is ruled out")
 	case r.PodCPULimit.Known():
 		sentences = append(sentences, "Throttling by the pod-level CPU limit was not measured")
@@ -161,15 +161,15 @@ func openQuestions(r evidence.Restart, d crashloop.Diagnosis) (sentences []strin
 	}
 
 	switch d.CPUWait {
-	case crashloop.Unmeasured:
+	case cause.Unmeasured:
 		sentences = append(sentences, "Waiting for a CPU was not measured")
-	case crashloop.Contributed:
+	case cause.Contributed:
 		waited := "The container's threads waited for a CPU"
 		if seconds, ok := r.Failing.CPUWaitSeconds.Positive(); ok {
 			waited += fmt.Sprintf(" for %.1f s in total", seconds)
 		}
 		sentences = append(sentences, waited+", which may have contributed")
-	case crashloop.RuledOut, crashloop.Explains:
+	case cause.RuledOut, cause.Explains:
 	}
 
 	if d.MemoryStalled {

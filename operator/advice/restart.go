@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -34,7 +34,7 @@ func RestartCauses() []string {
 
 // RestartCause returns why a container was restarted. v holds the values of the finding's evidence.
 func RestartCause(v map[string]float64) string {
-	return string(crashloop.Diagnose(evidence.DecodeRestart(v)).Cause)
+	return string(cause.DiagnoseRestart(evidence.DecodeRestart(v)).Cause)
 }
 
 const previousLogsHint = "See kubectl logs --previous"
@@ -43,7 +43,7 @@ const previousLogsHint = "See kubectl logs --previous"
 // only the first insight.
 func explainRestart(f Finding) Advice {
 	r := evidence.DecodeRestart(f.Evidence.Values)
-	d := crashloop.Diagnose(r)
+	d := cause.DiagnoseRestart(r)
 	a := Advice{Severity: Warning}
 	if d.ProbeFailed() {
 		a = explainProbeFailure(f, r, d)
@@ -51,8 +51,8 @@ func explainRestart(f Finding) Advice {
 		a.Insights = []string{describeEnd(r, d, f.Evidence.Process)}
 	}
 
-	exitedCleanly := d.Cause == crashloop.Exit && r.ExitCode.Is(0)
-	if d.Cause == crashloop.Kubelet || exitedCleanly {
+	exitedCleanly := d.Cause == cause.Exit && r.ExitCode.Is(0)
+	if d.Cause == cause.Kubelet || exitedCleanly {
 		a.Severity = Info
 	}
 
@@ -65,7 +65,7 @@ func explainRestart(f Finding) Advice {
 	}
 
 	hadOOMKill := r.SurvivedOOMKill == evidence.Yes || r.OutOfMemory == evidence.Yes
-	if hadOOMKill && d.Cause != crashloop.OutOfMemory {
+	if hadOOMKill && d.Cause != cause.OutOfMemory {
 		a.Insights = append(a.Insights, "Earlier, the OOM killer killed one of the container's processes, and the container kept running")
 	}
 	if history := describeHistory(r); history != "" {
@@ -97,34 +97,34 @@ func describeHistory(r evidence.Restart) string {
 
 // describeEnd describes how a container ended. It is used if no probe failed. p is the process from
 // the evidence, or nil.
-func describeEnd(r evidence.Restart, d crashloop.Diagnosis, p *v1alpha1.Process) string {
+func describeEnd(r evidence.Restart, d cause.Diagnosis, p *v1alpha1.Process) string {
 	code, known := r.ExitCode.Get()
-	switch signal := crashloop.ExitSignal(r); {
-	case d.Cause == crashloop.StartFailed:
+	switch signal := cause.ExitSignal(r); {
+	case d.Cause == cause.StartFailed:
 		return describeFailedStart(r, p)
-	case d.Cause == crashloop.OutOfMemory:
+	case d.Cause == cause.OutOfMemory:
 		return describeOOMKill(r, p)
-	case d.Cause == crashloop.Kubelet && r.DefinitionChanged == evidence.Yes:
+	case d.Cause == cause.Kubelet && r.DefinitionChanged == evidence.Yes:
 		return "Replaced by the kubelet because the container's definition changed"
-	case d.Cause == crashloop.Kubelet && r.AllRestarted == evidence.Yes:
+	case d.Cause == cause.Kubelet && r.AllRestarted == evidence.Yes:
 		return "Restarted by the kubelet with all containers of the pod, because the exit of one container matched a RestartAllContainers rule"
-	case d.Cause == crashloop.Kubelet:
+	case d.Cause == cause.Kubelet:
 		return "Replaced by the kubelet because the pod's sandbox had ended, for example in a reboot of the node"
-	case d.Cause == crashloop.Signal:
+	case d.Cause == cause.Signal:
 		return describeSignal(r, p)
 	case !known:
 		return "The cause is unknown, because the kubelet did not record how the container ended"
-	case d.Cause == crashloop.Unknown:
+	case d.Cause == cause.Unknown:
 		return fmt.Sprintf("The container ended with exit code %.0f, and it is unknown whether the kubelet stopped it. %s", code, previousLogsHint)
 	case signal > 0:
-		return fmt.Sprintf("The container's process crashed (%s). %s", crashloop.SignalName(signal), adviseAfterExit(r, d))
+		return fmt.Sprintf("The container's process crashed (%s). %s", cause.SignalName(signal), adviseAfterExit(r, d))
 	}
 
 	return fmt.Sprintf("The container's process exited with exit code %.0f. %s", code, adviseAfterExit(r, d))
 }
 
 // adviseAfterExit returns the next step for a container that exited by itself.
-func adviseAfterExit(r evidence.Restart, d crashloop.Diagnosis) string {
+func adviseAfterExit(r evidence.Restart, d cause.Diagnosis) string {
 	if !d.ExitedWhileThrottled {
 		return previousLogsHint
 	}
@@ -173,16 +173,16 @@ func describeOOMKill(r evidence.Restart, victim *v1alpha1.Process) string {
 func describeSignal(r evidence.Restart, sender *v1alpha1.Process) string {
 	signal, traced := r.Signal.Positive()
 	if !traced {
-		text := fmt.Sprintf("Killed by %s from an unknown sender", crashloop.SignalName(crashloop.ExitSignal(r)))
+		text := fmt.Sprintf("Killed by %s from an unknown sender", cause.SignalName(cause.ExitSignal(r)))
 		if r.Probe.Killed == evidence.No {
 			text += ", not by a probe failure"
 		}
 		return text
 	}
 
-	name := crashloop.SignalName(int(signal))
+	name := cause.SignalName(int(signal))
 	text := "Killed by " + name
-	if code, known := r.ExitCode.Get(); known && crashloop.ExitSignal(r) != int(signal) {
+	if code, known := r.ExitCode.Get(); known && cause.ExitSignal(r) != int(signal) {
 		text = fmt.Sprintf("Exited with code %.0f after it was stopped by %s", code, name)
 	}
 

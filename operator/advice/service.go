@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 )
 
 // This file has the advice for cgroups outside of pods, such as systemd services and Docker containers. They have no
@@ -24,15 +24,15 @@ func (f *Finding) wording(forPod, forService string) string {
 }
 
 // recommendAgainstServiceWaiting is recommendAgainstWaiting for a service.
-func recommendAgainstServiceWaiting(causes waiting.Attribution) Recommendation {
+func recommendAgainstServiceWaiting(causes cause.Attribution) Recommendation {
 	const raiseWeight = "raise this workload's CPU weight (CPUWeight in systemd, --cpu-shares for a container)."
 	r := Recommendation{Action: reviewOtherWorkloads, Confidence: Medium}
 
 	switch causes.Remedy() {
-	case waiting.FewerThreads:
+	case cause.FewerThreads:
 		r.Action = ReduceParallelism
 		r.Reason = "The workload has more runnable threads than there are CPUs, so they wait for each other. Run fewer threads, or use more CPUs."
-	case waiting.RestrainService, waiting.HigherRequest:
+	case cause.RestrainService, cause.HigherRequest:
 		r.Reason = "Other processes use the CPU"
 		if services := causes.Services(); services != "" {
 			r.Reason += " (" + services + ")"

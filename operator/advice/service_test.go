@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 func TestLimitForDocker(t *testing.T) {
@@ -25,7 +25,7 @@ func TestLimitForDocker(t *testing.T) {
 		"below the CPUs":           {docker, two, 0.5, new(1.1), "1100m", "cpus: 1.10", "--cpus=1.10"},
 		"above the CPUs":           {docker, two, 0.5, new(2.1), "2000m", "cpus: 2.00", "--cpus=2.00"},
 		"an estimate":              {docker, one, 0.5, nil, "1000m", "cpus: 1.00", "--cpus=1.00"},
-		"the whole machine":        {docker, two, 2, new(2.0), "", service.WholeMachine, ""},
+		"the whole machine":        {docker, two, 2, new(2.0), "", owner.WholeMachine, ""},
 		"unknown CPUs":             {docker, nil, 0.5, new(2.1), "1000m", "unknown", "--cpus=1.00"},
 		"unknown CPUs, high limit": {docker, nil, 1, new(2.1), "", "unknown", ""},
 		"a service":                {"/system.slice/web.service", two, 0.5, new(2.1), "2100m", "", "CPUQuota=210%"},

@@ -4,7 +4,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
-	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -49,6 +48,6 @@ func recommendFewerThreads(f Finding, v cpuStats) []Recommendation {
 
 // addMeasuredFix adds the fix that follows from what used the CPU quota. use may be nil.
 func (a *Advice) addMeasuredFix(use *v1alpha1.QuotaUse) {
-	a.Insights = threadshare.WithFixInsight(a.Insights, use)
-	a.Recommendations = threadshare.WithFixRecommendation(a.Recommendations, use)
+	a.Insights = cheaper.WithFixInsight(a.Insights, use)
+	a.Recommendations = cheaper.WithFixRecommendation(a.Recommendations, use)
 }

@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -55,15 +55,15 @@ func adviseOnStarvation(f Finding) Advice {
 	return a
 }
 
-func recommendAgainstWaiting(causes waiting.Attribution) []Recommendation {
+func recommendAgainstWaiting(causes cause.Attribution) []Recommendation {
 	switch causes.Remedy() {
-	case waiting.FewerThreads:
+	case cause.FewerThreads:
 		return []Recommendation{{
 			Action:     ReduceParallelism,
 			Confidence: Medium,
 			Reason:     "The container has more runnable threads than there are CPUs, so they wait for each other. Run fewer threads, or more replicas on other nodes. A higher CPU request would not help against that.",
 		}}
-	case waiting.RestrainService:
+	case cause.RestrainService:
 		reason := "Processes outside of pods use the CPU"
 		if services := causes.Services(); services != "" {
 			reason += " (" + services + ")"
@@ -74,7 +74,7 @@ func recommendAgainstWaiting(causes waiting.Attribution) []Recommendation {
 			Confidence: Medium,
 			Reason:     reason + ". Restrict them on the node, for example with CPUWeight or CPUQuota in systemd, or move the pod to another node. A higher CPU request would not help, because it only divides the CPU among pods.",
 		}}
-	case waiting.HigherRequest:
+	case cause.HigherRequest:
 		return []Recommendation{{
 			Action:     ReviewResourceRequests,
 			Confidence: Medium,
@@ -119,7 +119,7 @@ func joinSentences(first, second string) string {
 }
 
 // Waiting returns who made the container wait for a CPU.
-func (f *Finding) Waiting() waiting.Attribution {
+func (f *Finding) Waiting() cause.Attribution {
 	var c event.Contention
 	for _, n := range f.Evidence.CPUTakenBy {
 		c.CPUTakenBy = append(c.CPUTakenBy, event.Neighbour{Name: n.Name, WaitPercent: n.WaitPercent})
@@ -133,8 +133,8 @@ func (f *Finding) Waiting() waiting.Attribution {
 		}
 	}
 
-	subject := waiting.Subject{Namespace: f.Namespace, Pod: f.PodName, Container: f.ContainerName, CgroupPath: f.CgroupPath}
-	return waiting.Attribute(subject, c)
+	subject := cause.Waiter{Namespace: f.Namespace, Pod: f.PodName, Container: f.ContainerName, CgroupPath: f.CgroupPath}
+	return cause.AttributeWaiting(subject, c)
 }
 
 // addContention adds the causes of waiting to the evidence.
@@ -160,7 +160,7 @@ func (f *Finding) addContention(c event.Contention) {
 
 // Neighbour returns the display name of a workload that took a container's CPU.
 func Neighbour(namespace, pod, container, name string) string {
-	return waiting.Subject{Namespace: namespace, Pod: pod, Container: container}.Name(name)
+	return cause.Waiter{Namespace: namespace, Pod: pod, Container: container}.Name(name)
 }
 
 // recommendAgainstNeighbors applies if other workloads use the CPU that a throttled container could get.

@@ -15,8 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 )
 
@@ -73,13 +73,13 @@ type objectName struct{ namespace, kind, name string }
 // policy is what the annotations of one object say. A missing or invalid annotation leaves its field empty.
 type policy struct {
 	budget      string
-	sensitivity sensitive.Written
+	sensitivity annotation.Written
 }
 
 // policyIn ignores invalid annotations, because the leader warns about them.
 func policyIn(annotations map[string]string) (p policy) {
 	p.budget, _ = ParseBudget(annotations[BudgetAnnotation])
-	p.sensitivity = sensitive.In(annotations)
+	p.sensitivity = annotation.SensitivityIn(annotations)
 	return p
 }
 
@@ -115,9 +115,9 @@ func (f *BatchFilter) isOff(ctx context.Context, reader budgetReader, namespace,
 }
 
 // IsLatencySensitive reports whether somebody waits for any container of a workload, according to its annotation or
-// that of its namespace. The store narrows that question with sensitive.ForContainer.
+// that of its namespace. The store narrows that question with annotation.ForContainer.
 func (f *BatchFilter) IsLatencySensitive(ctx context.Context, namespace, kind, name string) bool {
-	return f.isSensitive(ctx, forCheck, owner.NewRef(namespace, kind, name), sensitive.ContainerIn(ctx))
+	return f.isSensitive(ctx, forCheck, owner.NewRef(namespace, kind, name), annotation.ContainerIn(ctx))
 }
 
 func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, workload owner.Ref, container string) bool {
@@ -125,14 +125,14 @@ func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, work
 		return false
 	}
 
-	var own sensitive.Written
-	if sensitive.HasOwnAnnotation(workload) {
+	var own annotation.Written
+	if annotation.AppliesTo(workload) {
 		own = f.policyOf(ctx, reader, objectName{workload.Namespace, owner.CanonicalKind(workload.Kind), workload.Name}).sensitivity
 	}
-	inherited := f.policyOf(ctx, reader, objectName{namespace: workload.Namespace}).sensitivity.Value
+	inherited := f.policyOf(ctx, reader, objectName{namespace: workload.Namespace}).sensitivity.SensitiveContainers
 
 	// The other containers decide about a pod-level limit, and whether the workload's list overrides the namespace.
-	var containers sensitive.Containers
+	var containers annotation.Containers
 	if names := slices.Concat(own.Names, inherited.Names); len(names) > 0 && (container == "" || !inherited.IsEmpty()) {
 		containers = f.findContainers(ctx, workload, names)
 	}
@@ -141,16 +141,16 @@ func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, work
 }
 
 // findContainers searches a workload for container names, and caches the result.
-func (f *BatchFilter) findContainers(ctx context.Context, workload owner.Ref, names []string) sensitive.Containers {
+func (f *BatchFilter) findContainers(ctx context.Context, workload owner.Ref, names []string) annotation.Containers {
 	const maxCached = 1000
 	f.createCache.Do(func() { f.containers = cache.NewLRUExpireCacheWithClock(maxCached, clockFunc(f.Now)) })
 
 	key := containerSearch{workload, strings.Join(names, ",")}
 	if known, ok := f.containers.Get(key); ok {
-		return known.(sensitive.Containers)
+		return known.(annotation.Containers)
 	}
 
-	found := sensitive.ReadWorkload(ctx, f.API, workload, names).Containers
+	found := annotation.ReadWorkload(ctx, f.API, workload, names).Containers
 	f.containers.Add(key, found, budgetCacheTTL)
 	return found
 }

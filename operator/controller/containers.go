@@ -18,8 +18,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 const (

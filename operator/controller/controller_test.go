@@ -28,7 +28,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/notify"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
@@ -53,7 +52,7 @@ func newBed(t *testing.T, faults interceptor.Funcs, objects ...client.Object) *b
 		WithStatusSubresource(&v1alpha1.KernelWhisper{}, &v1alpha1.WorkloadWhisper{}).Build()
 	b := &bed{t: t, registry: prometheus.NewRegistry()}
 	b.reconciler = reconciler{client: api, api: api, now: noon, Options: Options{
-		Store: store.NewKubernetes(t.Context(), api, store.Options{}), Recorder: notify.New(slog.New(slog.NewTextHandler(&b.news, nil)), nil),
+		Store: store.NewKubernetes(t.Context(), api, store.Options{}), Recorder: store.NewRecorder(slog.New(slog.NewTextHandler(&b.news, nil)), nil),
 		Metrics: store.NewMetrics(b.registry), Retention: finding.Retention{TTL: time.Hour, ResolvedTTL: time.Minute}, Logger: slog.New(slog.DiscardHandler),
 	}}
 	return b

@@ -12,7 +12,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -60,7 +59,7 @@ func (r *reconciler) warnAboutPodAnnotations(ctx context.Context, w *v1alpha1.Ke
 		return
 	}
 
-	workload := sensitive.ReadWorkload(ctx, r.api, w.Ref(), nil)
+	workload := annotation.ReadWorkload(ctx, r.api, w.Ref(), nil)
 	mistakes := []string{workload.CheckPod(pod)}
 	if !isListed { // The operator may read a ReplicaSet, but not list them.
 		const budgetIsOff = false
@@ -68,6 +67,6 @@ func (r *reconciler) warnAboutPodAnnotations(ctx context.Context, w *v1alpha1.Ke
 	}
 
 	if mistake := cmp.Or(mistakes...); mistake != "" {
-		r.Recorder.BadAnnotation(ctx, object, sensitive.Annotation, mistake)
+		r.Recorder.BadAnnotation(ctx, object, annotation.Annotation, mistake)
 	}
 }

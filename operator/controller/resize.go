@@ -20,8 +20,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // resizeContainer manages the CPU limit of the finding's container if the pod opts in. It returns when to

@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
@@ -123,11 +123,11 @@ func TestOnlyTheOptInDecidesWhoIsResized(t *testing.T) {
 		annotated bool
 		want      v1alpha1.Severity
 	}{
-		"a Job":                 {"Job", func(*event.CPU) {}, false, severity.Info},
-		"a nearly idle sidecar": {"Deployment", func(c *event.CPU) { c.ActualCPUUsage = new(0.01) }, false, severity.Info},
-		"rare requests":         {"Deployment", func(c *event.CPU) { c.RareRequestDelaySeconds = new(1.1) }, false, severity.Info},
-		"a consumer":            {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, false, severity.Warning},
-		"an annotated consumer": {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, true, severity.Critical},
+		"a Job":                 {"Job", func(*event.CPU) {}, false, harm.Info},
+		"a nearly idle sidecar": {"Deployment", func(c *event.CPU) { c.ActualCPUUsage = new(0.01) }, false, harm.Info},
+		"rare requests":         {"Deployment", func(c *event.CPU) { c.RareRequestDelaySeconds = new(1.1) }, false, harm.Info},
+		"a consumer":            {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, false, harm.Warning},
+		"an annotated consumer": {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, true, harm.Critical},
 	} {
 		for _, optsIn := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, ", opt-in ", optsIn), func(t *testing.T) {

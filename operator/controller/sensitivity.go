@@ -6,47 +6,47 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
 )
 
 // sensitiveObjects has the namespaces with latency-sensitive containers, and the workloads that differ from their namespace.
 type sensitiveObjects struct {
-	namespaces map[string]sensitive.Value
-	workloads  map[objectName]sensitive.Value
+	namespaces map[string]annotation.SensitiveContainers
+	workloads  map[objectName]annotation.SensitiveContainers
 }
 
 func newSensitiveObjects() sensitiveObjects {
-	return sensitiveObjects{namespaces: map[string]sensitive.Value{}, workloads: map[objectName]sensitive.Value{}}
+	return sensitiveObjects{namespaces: map[string]annotation.SensitiveContainers{}, workloads: map[objectName]annotation.SensitiveContainers{}}
 }
 
 func (b *budgets) addNamespaceSensitivity(ctx context.Context, to sensitiveObjects, m *metav1.ObjectMeta) {
-	own := sensitive.In(m.Annotations)
-	containers := sensitive.SearchNamespace(ctx, b.api, m.Name, own.Names)
-	for _, mistake := range sensitive.CheckNamespace(m, containers) {
-		b.warn(ctx, referenceTo("v1", "Namespace", m), sensitive.Annotation, mistake)
+	own := annotation.SensitivityIn(m.Annotations)
+	containers := annotation.SearchNamespace(ctx, b.api, m.Name, own.Names)
+	for _, mistake := range annotation.CheckNamespace(m, containers) {
+		b.warn(ctx, referenceTo("v1", "Namespace", m), annotation.Annotation, mistake)
 	}
 
 	if !own.IsEmpty() {
-		to.namespaces[m.Name] = own.Value
+		to.namespaces[m.Name] = own.SensitiveContainers
 	}
 }
 
 // addWorkloadSensitivity must be called after all namespaces were added.
 func (b *budgets) addWorkloadSensitivity(ctx context.Context, to sensitiveObjects, object corev1.ObjectReference, m *metav1.ObjectMeta, budget string) {
-	if !sensitive.NeedsCheck(m) || isJobOfCronJob(object, m) {
+	if !annotation.NeedsCheck(m) || isJobOfCronJob(object, m) {
 		return
 	}
 
 	ref := owner.NewRef(m.Namespace, object.Kind, m.Name)
-	var own sensitive.Written
-	if sensitive.HasOwnAnnotation(ref) {
-		own = sensitive.In(m.Annotations)
+	var own annotation.Written
+	if annotation.AppliesTo(ref) {
+		own = annotation.SensitivityIn(m.Annotations)
 	}
 
-	workload := sensitive.ReadWorkload(ctx, b.api, ref, own.Names)
+	workload := annotation.ReadWorkload(ctx, b.api, ref, own.Names)
 	for _, mistake := range workload.Check(budget == BudgetOff) {
-		b.warn(ctx, object, sensitive.Annotation, mistake)
+		b.warn(ctx, object, annotation.Annotation, mistake)
 	}
 
 	inherited := to.namespaces[m.Namespace]
@@ -63,7 +63,7 @@ func isJobOfCronJob(object corev1.ObjectReference, m *metav1.ObjectMeta) bool {
 
 // exportSensitivity replaces all series about latency sensitivity.
 func (b *budgets) exportSensitivity(found sensitiveObjects) {
-	names := sensitive.GaugesOf(b.Metrics)
+	names := annotation.GaugesOf(b.Metrics)
 
 	b.Metrics.SensitiveNamespaces.Reset()
 	names.OfNamespaces.Reset()

@@ -21,14 +21,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
-	"github.com/kernel-gossip/kernel-gossip/operator/notify"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
+	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
 func withSensitivity(namespace, name, value string) metav1.ObjectMeta {
 	m := metav1.ObjectMeta{Namespace: namespace, Name: name}
 	if value != "" {
-		m.Annotations = map[string]string{sensitive.Annotation: value}
+		m.Annotations = map[string]string{annotation.Annotation: value}
 	}
 	return m
 }
@@ -96,7 +96,7 @@ func TestLatencySensitivityOfAWorkload(t *testing.T) {
 				head := event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: container}
 				require.NoError(t, f.Accept(t.Context(), event.Signal{Head: head}))
 
-				ctx := sensitive.ForContainer(t.Context(), container)
+				ctx := annotation.ForContainer(t.Context(), container)
 				isInherited := c.namespace == container || strings.EqualFold(c.namespace, "true")
 				assert.Equal(t, slices.Contains(c.covered, container), next.LatencySensitive, container)
 				assert.Equal(t, next.LatencySensitive, f.IsLatencySensitive(ctx, "shop", "deployment", "web"), container)
@@ -121,19 +121,19 @@ func TestAnIgnoredSensitivityIsReported(t *testing.T) {
 	}
 
 	for want, object := range map[string]client.Object{
-		`no container "yes", only app`: deployment(map[string]string{sensitive.Annotation: "yes"}, nil),
-		"a part of the annotation":     deployment(map[string]string{sensitive.Annotation: "app,wroker"}, nil),
-		`budget is "off"`:              deployment(map[string]string{sensitive.Annotation: "app", BudgetAnnotation: "off"}, nil),
+		`no container "yes", only app`: deployment(map[string]string{annotation.Annotation: "yes"}, nil),
+		"a part of the annotation":     deployment(map[string]string{annotation.Annotation: "app,wroker"}, nil),
+		`budget is "off"`:              deployment(map[string]string{annotation.Annotation: "app", BudgetAnnotation: "off"}, nil),
 		"ignored on a CronJob":         &batchv1.CronJob{ObjectMeta: withSensitivity("shop", "backup", "app")},
 		"namespace has no container":   &corev1.Namespace{ObjectMeta: withSensitivity("", "shop", "yes")},
 		"check its spelling":           deployment(map[string]string{"kernel-gossip.io/latency-sensitive": "true"}, nil),
-		"a label is ignored":           deployment(nil, map[string]string{sensitive.Annotation: "true"}),
+		"a label is ignored":           deployment(nil, map[string]string{annotation.Annotation: "true"}),
 		"ignored on a Job":             &batchv1.Job{ObjectMeta: withSensitivity("shop", "backup", "true")},
 		"":                             deployment(nil, map[string]string{"example.com/latency-sensitive": "true"}),
 	} {
 		b := newBed(t, interceptor.Funcs{}, object)
 		recorded := events.NewFakeRecorder(10)
-		b.Recorder = notify.New(slog.New(slog.DiscardHandler), recorded)
+		b.Recorder = store.NewRecorder(slog.New(slog.DiscardHandler), recorded)
 		require.NoError(t, newBudgets(b.Options, b.api).read(t.Context()))
 
 		if want == "" {

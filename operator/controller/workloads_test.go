@@ -17,7 +17,6 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/notify"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
@@ -52,7 +51,7 @@ func TestBudgetsAreExported(t *testing.T) {
 		deployment("web", budget("0.1%")), deployment("batch", nil), deployment("plain", budget("1%")), deployment("typo", budget("some")),
 		deployment("cron", budget("off")), &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "build"}})
 	recorded := events.NewFakeRecorder(10)
-	b.Recorder = notify.New(slog.New(slog.DiscardHandler), recorded)
+	b.Recorder = store.NewRecorder(slog.New(slog.DiscardHandler), recorded)
 	reader := newBudgets(b.Options, b.api)
 	for range 2 {
 		require.NoError(t, reader.read(t.Context()))

@@ -7,8 +7,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -54,8 +53,8 @@ func Explained(w *v1alpha1.KernelWhisper, signals []event.Signal) []event.Signal
 
 // setImpact decides the impact of an active finding from its evidence.
 func setImpact(w *v1alpha1.KernelWhisper) {
-	w.Status.Impact = impact.OfPod(w)
-	w.Status.Columns.Impact = impact.Column(w.Status.Impact)
+	w.Status.Impact = harm.OfPod(w)
+	w.Status.Columns.Impact = harm.Column(w.Status.Impact)
 }
 
 // setColumns sets the values that kubectl get shows. For memory findings, the limits are memory
@@ -68,7 +67,7 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 		w.Status.SetColumns(nil, advice.OfWhisper(w).CPULimit())
 	}
 
-	impact.AddColumns(&w.Status.Columns, w.Status.Impact, e.ActualCPUCores)
+	harm.AddColumns(&w.Status.Columns, w.Status.Impact, e.ActualCPUCores)
 
 	if w.Spec.SignalType != event.TypeMemoryPressure {
 		return
@@ -76,7 +75,7 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 
 	memory := evidence.DecodeMemory(e.Values)
 	limit := memory.LimitBytes.Or(0)
-	if memory.Shortage() != shortage.Node {
+	if memory.Shortage() != evidence.ScopeNode {
 		limit = cmp.Or(limit, memory.OOMLimitBytes.Or(0))
 	}
 	if limit > 0 {

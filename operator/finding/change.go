@@ -4,7 +4,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -22,7 +22,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 	if storedLimit > 0 && reportedLimit > 0 && !event.SameLimit(storedLimit, reportedLimit) {
 		st.PreviousLimit = &v1alpha1.PreviousLimit{
 			LimitCores:  storedLimit,
-			Performance: replica.PerformanceOfPod(stored),
+			Performance: harm.PerformanceOfPod(stored),
 		}
 	}
 
@@ -37,7 +37,7 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 	// Each report at the new limit refreshes the result of the last change.
 	if n := len(st.LimitChanges); n > 0 && event.SameLimit(st.LimitChanges[n-1].LimitCores, reportedLimit) {
 		last := &st.LimitChanges[n-1]
-		after := replica.PerformanceOfPod(&report.Evidence)
+		after := harm.PerformanceOfPod(&report.Evidence)
 		if c := report.LimitChange; c != nil && last.Before.DroppedDatagramsPerSecond > 0 {
 			after.LostDatagramsPerSecond = c.After.LostDatagramsPerSecond
 		}

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -179,7 +179,7 @@ func mergeEvidence(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool) {
 		st.Recommendations = nil
 		st.Reporter = s.Reporter
 		st.SetColumns(f.Evidence.ThrottlePercentage, f.Evidence.CPULimitCores)
-		impact.AddColumns(&st.Columns, nil, f.Evidence.ActualCPUCores)
+		harm.AddColumns(&st.Columns, nil, f.Evidence.ActualCPUCores)
 	}
 }
 

@@ -5,8 +5,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -23,8 +22,8 @@ func resumesAfterPause(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Findi
 
 	isRecent := s.Timestamp.Sub(w.Spec.DetectedAt.Time) < delay.Window
 	hasSameLimit := ptr.Equal(w.Spec.Evidence.CPULimitCores, f.Evidence.CPULimitCores)
-	wasHarmed := impact.IsHarm(severity.FromPod(w.Spec).Impact) // Only new evidence can show that harm continues.
-	wouldFall := w.Spec.Severity == severity.Warning && advice.For(f).Severity == severity.Info
+	wasHarmed := harm.IsHarm(harm.ThrottlingOfPod(w.Spec).Impact) // Only new evidence can show that harm continues.
+	wouldFall := w.Spec.Severity == harm.Warning && advice.For(f).Severity == harm.Info
 
 	return isRecent && hasSameLimit && !wasHarmed && wouldFall
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -35,12 +35,12 @@ func TestPeriodicWorkKeepsItsSeverity(t *testing.T) {
 		later []event.Signal
 		want  v1alpha1.Severity
 	}{
-		"the next cycle begins":   {report(0, 0.05, busy), []event.Signal{report(2*time.Minute, 0.05, idle)}, severity.Warning},
-		"it stays nearly idle":    {report(0, 0.05, busy), []event.Signal{report(2*time.Minute, 0.05, idle), report(3*time.Minute, 0.05, idle)}, severity.Info},
-		"after a long pause":      {report(0, 0.05, busy), []event.Signal{report(10*time.Minute, 0.05, idle)}, severity.Info},
-		"at a new limit":          {report(0, 0.05, busy), []event.Signal{report(2*time.Minute, 0.1, idle)}, severity.Info},
-		"the harm does not recur": {delayed(report(0, 0.05, busy)), []event.Signal{report(2*time.Minute, 0.05, idle)}, severity.Info},
-		"harm begins":             {report(0, 0.05, idle), []event.Signal{delayed(report(2*time.Minute, 0.05, idle))}, severity.Warning},
+		"the next cycle begins":   {report(0, 0.05, busy), []event.Signal{report(2*time.Minute, 0.05, idle)}, harm.Warning},
+		"it stays nearly idle":    {report(0, 0.05, busy), []event.Signal{report(2*time.Minute, 0.05, idle), report(3*time.Minute, 0.05, idle)}, harm.Info},
+		"after a long pause":      {report(0, 0.05, busy), []event.Signal{report(10*time.Minute, 0.05, idle)}, harm.Info},
+		"at a new limit":          {report(0, 0.05, busy), []event.Signal{report(2*time.Minute, 0.1, idle)}, harm.Info},
+		"the harm does not recur": {delayed(report(0, 0.05, busy)), []event.Signal{report(2*time.Minute, 0.05, idle)}, harm.Info},
+		"harm begins":             {report(0, 0.05, idle), []event.Signal{delayed(report(2*time.Minute, 0.05, idle))}, harm.Warning},
 	} {
 		signals := append([]event.Signal{c.first, paused}, c.later...)
 		w := MergeWhisper(nil, "rotate-0", Pod{}, signals, signals[len(signals)-1].Timestamp)

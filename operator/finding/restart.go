@@ -2,7 +2,7 @@ package finding
 
 import (
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/crashloop"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -21,7 +21,7 @@ func inCrashLoop(w *v1alpha1.KernelWhisper, p Pod, s event.Signal) bool {
 
 // repeatsRestart reports whether a signal is about the restart that the finding already shows.
 func repeatsRestart(w *v1alpha1.KernelWhisper, s event.Signal) bool {
-	return crashloop.SameRestart(evidence.DecodeRestart(w.Spec.Evidence.Values), evidence.DecodeRestart(s.Values))
+	return cause.SameRestart(evidence.DecodeRestart(w.Spec.Evidence.Values), evidence.DecodeRestart(s.Values))
 }
 
 // keepDiagnosis copies the finding's earlier evidence into f if the new report is inconclusive.
@@ -30,10 +30,10 @@ func keepDiagnosis(w *v1alpha1.KernelWhisper, f *advice.Finding) {
 	earlier := evidence.DecodeRestart(w.Spec.Evidence.Values)
 	report := evidence.DecodeRestart(f.Evidence.Values)
 
-	if shown, kept := crashloop.Continue(earlier, report); kept {
+	if shown, kept := cause.ContinueLoop(earlier, report); kept {
 		f.Evidence = w.Spec.Evidence
 		f.Evidence.Values = shown.Update(f.Evidence.Values)
-	} else if shown, kept := crashloop.KeepLimit(earlier, report); kept {
+	} else if shown, kept := cause.KeepLimit(earlier, report); kept {
 		f.Evidence.Values = shown.Update(f.Evidence.Values)
 	}
 }

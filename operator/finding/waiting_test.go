@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
 
@@ -21,6 +21,6 @@ func TestHarmlessWaitingIsNoWarningAndNoHarm(t *testing.T) {
 
 		w := MergeWhisper(nil, "build", Pod{}, []event.Signal{s}, now)
 		assert.Equal(t, want, w.Spec.Severity)
-		assert.Equal(t, harmless == 0, impact.IsHarm(w.Status.Impact))
+		assert.Equal(t, harmless == 0, harm.IsHarm(w.Status.Impact))
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 

@@ -10,8 +10,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -56,7 +55,7 @@ func (a *alert) addEvidence(s *event.Signal) error {
 	}
 
 	container := slices.MinFunc(containersToReport(all), func(x, y string) int {
-		return impact.Compare(all[x].AlertImpact, all[y].AlertImpact)
+		return harm.Compare(all[x].AlertImpact, all[y].AlertImpact)
 	})
 	e := all[container]
 	if e.ThrottlePercentage == nil {
@@ -72,7 +71,7 @@ func (a *alert) addEvidence(s *event.Signal) error {
 	if s.Alert != nil {
 		s.Alert.Container = container
 	}
-	s.Values = impact.AlertValues(e.AlertImpact)
+	s.Values = harm.AlertValues(e.AlertImpact)
 	s.CPU = &event.CPU{
 		ThrottlePercentage:  *e.ThrottlePercentage,
 		PeriodSeconds:       *e.PeriodSeconds,
@@ -92,17 +91,17 @@ func (a *alert) addEvidence(s *event.Signal) error {
 }
 
 // addSensitiveHarm turns an alert's harm to a latency-sensitive workload back into the exporter's values.
-func addSensitiveHarm(s *event.Signal, harm *v1alpha1.Impact) {
-	s.LatencySensitive = impact.IsSensitive(harm)
+func addSensitiveHarm(s *event.Signal, found *v1alpha1.Impact) {
+	s.LatencySensitive = harm.IsSensitive(found)
 
 	switch {
 	case !s.LatencySensitive:
-	case impact.IsAwaitedRareDelay(harm):
-		s.CPU.RareRequestDelaySeconds = &harm.DelaySeconds
-	case harm.Saturated:
+	case harm.IsAwaitedRareDelay(found):
+		s.CPU.RareRequestDelaySeconds = &found.DelaySeconds
+	case found.Saturated:
 		s.CPU.Saturated = true
 	default:
-		s.CPU.QueueSeconds = &harm.QueueSeconds
+		s.CPU.QueueSeconds = &found.QueueSeconds
 	}
 }
 
@@ -157,7 +156,7 @@ func parseValues(assignments []string) (e v1alpha1.WorkloadEvidence, _ error) {
 	}
 
 	if reportedPercent != nil { // The evidence has no field for this share of the limit, but the severity depends on it.
-		throttling := severity.FromWorkload(e)
+		throttling := harm.ThrottlingOfWorkload(e)
 		throttling.ReportedPercent = reportedPercent
 		e.ReplicaSeverity = throttling.Severity()
 	}
@@ -200,15 +199,15 @@ func setValue(e *v1alpha1.WorkloadEvidence, name string, value float64) error {
 	case "queued":
 		e.QueueSeconds = rounded
 		return checkRange(value, 0, delay.SaturatedSeconds)
-	case impact.DatagramsEvidence:
+	case harm.DatagramsEvidence:
 		e.DroppedDatagramsPerSecond = *rounded
-		if err := checkRange(value, 0, impact.MaxDatagramsPerSecond); err != nil {
+		if err := checkRange(value, 0, harm.MaxDatagramsPerSecond); err != nil {
 			return err
 		}
 	}
 
 	// The value may describe harm, such as "restarted" or "requests_delayed".
-	e.AlertImpact = impact.Worst(e.AlertImpact, impact.OfRule(name, value))
+	e.AlertImpact = harm.Worst(e.AlertImpact, harm.OfRule(name, value))
 	return nil
 }
 

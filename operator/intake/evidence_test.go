@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 const delayed = `"alertname":"KernelGossipIncomingWorkDelayed","namespace":"shop","pod":"web","container":"app","workload":"web"`
@@ -37,7 +37,7 @@ func TestValuesOfALatencyAlert(t *testing.T) {
 		want.PeriodSeconds = 300
 		require.Len(t, b.got, 1, evidence)
 		assert.Equal(t, want, b.got[0].CPU, evidence)
-		assert.Equal(t, "latency +100ms or more", impact.Cell(impact.OfAlert(b.got[0].Values)))
+		assert.Equal(t, "latency +100ms or more", harm.Cell(harm.OfAlert(b.got[0].Values)))
 	}
 }
 
@@ -71,6 +71,6 @@ func TestAThrottlingAlertDoesNotEraseADelay(t *testing.T) {
 
 		last := b.got[len(b.got)-1]
 		assert.False(t, last.Resolved, step.name)
-		assert.Equal(t, step.hasDelay, impact.OfAlert(last.Values) != nil, step.name)
+		assert.Equal(t, step.hasDelay, harm.OfAlert(last.Values) != nil, step.name)
 	}
 }

@@ -5,13 +5,13 @@ import (
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // This file finds the cgroup and the machine of an alert about a service or a container outside of pods.
 
 // isAboutService reports whether the alert's workload is a cgroup on a machine without Kubernetes.
-func (a *alert) isAboutService() bool { return a.Labels["workload_kind"] == service.Kind }
+func (a *alert) isAboutService() bool { return a.Labels["workload_kind"] == owner.ServiceKind }
 
 // cgroupPath returns the cgroup outside of pods that the alert is about, or "".
 func (a *alert) cgroupPath() string {
@@ -41,7 +41,7 @@ func (a *alert) limitedCgroup() string {
 
 	evidence, _ := a.readEvidence() // addEvidence reports the error.
 	for _, cgroup := range containersToReport(evidence) {
-		if service.IsBelow(own, cgroup) {
+		if owner.IsBelow(own, cgroup) {
 			return cgroup
 		}
 	}
@@ -57,7 +57,7 @@ func (a *alert) setCgroup(s *event.Signal, path, hostNamespace string) {
 	s.PodName = event.HostPod(machine, path)
 	s.ContainerName = ""
 
-	if service.IsNodeName(machine) {
+	if owner.IsNodeName(machine) {
 		s.NodeName = machine
 	}
 }
@@ -77,7 +77,7 @@ func (a *alert) machine() string {
 	}
 
 	host := hostOf(address)
-	if service.IsLoopback(host) {
+	if owner.IsLoopback(host) {
 		return ""
 	}
 	return host

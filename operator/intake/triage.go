@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -279,7 +279,7 @@ func strengthOf(s event.Signal) strength {
 	switch {
 	case s.Resolved:
 		return showsEnd
-	case impact.OfAlert(s.Values) != nil:
+	case harm.OfAlert(s.Values) != nil:
 		return showsDelay
 	}
 	return showsProblem

@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/input"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // limitRecord is the name of a recorded series. If the recording rules are loaded, the series
@@ -41,7 +41,7 @@ func problemOf(err error) *Problem {
 		return nil
 	case ok:
 		return &Problem{err.Error(), known.fix}
-	case errors.Is(err, bounded.ErrTooLarge):
+	case errors.Is(err, input.ErrTooLarge):
 		return &Problem{err.Error(), raiseMemoryLimit}
 	case tooLarge.MatchString(err.Error()):
 		return &Problem{err.Error(), "check that the server is reachable, and raise its limits on samples, series, time range or duration; the operator's queries cover up to a week"}
@@ -63,7 +63,7 @@ func (c *Client) Check(ctx context.Context) *Problem {
 // the operator's queries succeed but return nothing.
 func (c *Client) checkData(ctx context.Context, of cluster, at time.Time) error {
 	selector := "{" + of.matchers() + "}"
-	limits := "kernel_gossip_cpu_limit_cores" + selector + " and on (namespace, pod, container) kernel_gossip_container_info{" + of.matchers() + `,workload_kind!~"|Pod|StaticPod|` + service.Kind + `"}`
+	limits := "kernel_gossip_cpu_limit_cores" + selector + " and on (namespace, pod, container) kernel_gossip_container_info{" + of.matchers() + `,workload_kind!~"|Pod|StaticPod|` + owner.ServiceKind + `"}`
 	loadRules := "load the rules; the chart's notes, which helm upgrade prints, list the labels by which Prometheus selects them"
 	for name := range of.selector {
 		if name != defaultClusterLabel {

@@ -9,8 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/peak"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 // alertDelays returns the delay that the alerts use. The callback can apply a range to a record. A delay by a
@@ -28,14 +27,14 @@ func (s selection) currentDelays() string {
 
 // harmfulDelay returns the query for the harm that continues.
 func (s selection) harmfulDelay() query {
-	otherHarm := s.record("impact:max", `harm!="past"`, fmt.Sprintf("evidence=~%q", impact.DatagramsEvidence+"|"+impact.SensitiveEvidence))
+	otherHarm := s.record("impact:max", `harm!="past"`, fmt.Sprintf("evidence=~%q", harm.DatagramsEvidence+"|"+harm.SensitiveEvidence))
 
 	return query{
 		about:    "harmful delay",
 		optional: true,
 		expr:     s.currentDelays() + " or max by (" + byContainer + ", evidence) (" + otherHarm + ")",
 		take: func(m *measurements, v *model.Sample) {
-			m.AlertImpact = impact.Worst(m.AlertImpact, impact.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
+			m.AlertImpact = harm.Worst(m.AlertImpact, harm.OfRule(string(v.Metric["evidence"]), float64(v.Value)))
 		},
 	}
 }
@@ -81,7 +80,7 @@ func (s selection) queuedWork() query {
 func (s selection) delayInLastDay() query {
 	return query{
 		about: "past delay",
-		expr:  s.alertDelays(func(record string) string { return "max_over_time(" + record + "[" + peak.Range() + "])" }),
+		expr:  s.alertDelays(func(record string) string { return "max_over_time(" + record + "[" + harm.PeakRange() + "])" }),
 		take:  func(m *measurements, _ *model.Sample) { m.wasDelayed = true },
 	}
 }
@@ -110,17 +109,17 @@ func (s selection) pastDelay() []query {
 	worst := query{
 		about:    "past delay",
 		optional: true,
-		expr:     "max_over_time((" + stamped + ")[" + peak.Range() + ":3m])",
+		expr:     "max_over_time((" + stamped + ")[" + harm.PeakRange() + ":3m])",
 		take: func(m *measurements, v *model.Sample) {
 			milliseconds, fraction := math.Modf(float64(v.Value))
-			past := impact.OfRule(string(v.Metric["evidence"]), milliseconds/1000)
-			if past == nil || !peak.Counts(limitOf(v), value(m.CPULimitCores)) {
+			past := harm.OfRule(string(v.Metric["evidence"]), milliseconds/1000)
+			if past == nil || !harm.PeakCounts(limitOf(v), value(m.CPULimitCores)) {
 				return
 			}
 
 			stamp := time.Unix(int64(fraction*maxUnixSeconds), 0).UTC().Round(time.Minute)
 			past.LastSeen = new(metav1.NewTime(stamp.Add(-offset)))
-			m.PastImpact = impact.Worst(m.PastImpact, past)
+			m.PastImpact = harm.Worst(m.PastImpact, past)
 		},
 	}
 
@@ -131,7 +130,7 @@ func (s selection) pastDelay() []query {
 // end of the query. Their newer evidence replaces the delay of that start.
 func (s selection) supersededStarts(offset time.Duration) string {
 	replicasAt := func(ago time.Duration) string { return s.info() + " offset " + model.Duration(ago).String() }
-	started := replicasAt(offset) + " and on (" + byContainer + ", pod) " + replicasAt(offset+peak.StartLasts)
+	started := replicasAt(offset) + " and on (" + byContainer + ", pod) " + replicasAt(offset+harm.StartLasts)
 
 	return "(" + s.record("server_delay_lower_bound_seconds:median5m") + " @ end() > 0 unless on (" + byContainer + ") (" + started + "))"
 }
@@ -144,7 +143,7 @@ func (s selection) pastQueue() query {
 		expr:     "max by (" + byContainer + ") (" + s.record("impact:max", `harm="past"`, `evidence="delayed_and_queued"`) + ")",
 		take: func(m *measurements, v *model.Sample) {
 			if m.PastImpact != nil {
-				m.PastImpact = impact.WithQueue(m.PastImpact, delay.Queue{Seconds: roundedInRange(v, maxRequestSeconds)})
+				m.PastImpact = harm.WithQueue(m.PastImpact, delay.Queue{Seconds: roundedInRange(v, maxRequestSeconds)})
 			}
 		},
 	}

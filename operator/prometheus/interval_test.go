@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/pipetest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -42,7 +42,7 @@ func TestFindingsWithALongInterval(t *testing.T) {
 
 func TestAlertsAreRepeatedBetweenPolls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		server := pipetest.Serve(t, &http.Server{Handler: &mock{limit: 1, enough: 1, rules: "{}"}})
+		server := nettest.ServePipe(t, &http.Server{Handler: &mock{limit: 1, enough: 1, rules: "{}"}})
 		client, err := NewClientWithOptions("http://store.test", ClientOptions{Transport: server.Client().Transport})
 		require.NoError(t, err)
 

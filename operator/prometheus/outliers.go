@@ -9,7 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 // An exporter sees only its own replicas, so only the rules can tell an outlier in a fleet from harm. This file
@@ -40,7 +40,7 @@ func (s selection) unharmedFleetQuery() query {
 func (c *candidate) omitOutlier() {
 	r := c.Requests
 	if r != nil && mayCountAsHarm(delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, BelowThreshold: r.BelowThreshold}) {
-		if impact.IsStreamed(r) {
+		if harm.IsStreamed(r) {
 			r.HiddenDelaySeconds = 0
 		}
 		r.SlowestThrottledSeconds = nil

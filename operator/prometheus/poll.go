@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/bounded"
+	"github.com/kernel-gossip/kernel-gossip/internal/input"
 )
 
 // Poll queries Prometheus once and updates the findings. It identifies the cluster first, because
@@ -53,7 +53,7 @@ func (p *Poller) warnOnError(ctx context.Context, message string, err error) {
 	attributes := []any{"err", err}
 	if problem, ok := errors.AsType[*problemError](err); ok {
 		attributes = append(attributes, "fix", problem.fix)
-	} else if errors.Is(err, bounded.ErrTooLarge) {
+	} else if errors.Is(err, input.ErrTooLarge) {
 		attributes = append(attributes, "fix", raiseMemoryLimit)
 	}
 	p.Logger.WarnContext(ctx, message, attributes...)

@@ -11,7 +11,6 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
 )
 
 const (
@@ -54,7 +53,7 @@ func selectSeries(of cluster, namespace string, window time.Duration) selection 
 func (s selection) narrowTo(some []container) selection {
 	namespaces, workloads := listPatterns(some)
 	s.own += oneOf("namespace", namespaces)
-	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod|` + service.Kind + `)",` + s.own + oneOf("workload", workloads)
+	s.grouped = `workload_kind!~"(?i:|Pod|StaticPod|` + owner.ServiceKind + `)",` + s.own + oneOf("workload", workloads)
 	return s
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -77,17 +77,17 @@ func (m *measurements) rateReplicas() (highest v1alpha1.Severity) {
 	}
 
 	for _, c := range m.finalists {
-		highest = severity.Max(highest, m.throttlingOf(c).Severity())
+		highest = harm.MaxSeverity(highest, m.throttlingOf(c).Severity())
 	}
 	return highest
 }
 
-func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
+func (m *measurements) throttlingOf(c *candidate) harm.Throttling {
 	const stillWarning = false
 	e := c.WorkloadEvidence
 	e.CPULimitCores = m.CPULimitCores
 
-	t := severity.FromWorkload(e)
+	t := harm.ThrottlingOfWorkload(e)
 	t.Batch = m.batch
 	t.Last = m.lastSeverity
 	t.ThrottledCores = c.throttledCores
@@ -97,8 +97,8 @@ func (m *measurements) throttlingOf(c *candidate) severity.Throttling {
 }
 
 // throttlingOfAllRuns has the usage in the periods in which a replica ran, because the time between runs does not count.
-func (m *measurements) throttlingOfAllRuns() severity.Throttling {
-	t := severity.FromWorkload(m.WorkloadEvidence)
+func (m *measurements) throttlingOfAllRuns() harm.Throttling {
+	t := harm.ThrottlingOfWorkload(m.WorkloadEvidence)
 	t.Batch = m.batch
 	t.Last = m.lastSeverity
 	if c := m.counts; c.usedSeconds != nil && c.periods > 0 {

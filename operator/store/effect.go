@@ -6,11 +6,10 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // recordsTimeout leaves time to write the finding if exporters are unreachable.
@@ -23,7 +22,7 @@ type RecordReader func(ctx context.Context, c finding.Container, pod string, spa
 // UseRecords lets the store measure the effect of a new CPU limit, and find what used the quota. It may be
 // called while the store runs.
 func (s *storage) UseRecords(read RecordReader) {
-	s.UseExporters(func(ctx context.Context, q effect.Query, visit func(event.Record)) error {
+	s.UseExporters(func(ctx context.Context, q verdict.RecordQuery, visit func(event.Record)) error {
 		records, err := read(ctx, finding.Container{Workload: q.Workload, Name: q.Container}, q.Pod, q.Span)
 		for _, r := range records {
 			visit(r)
@@ -33,11 +32,11 @@ func (s *storage) UseRecords(read RecordReader) {
 }
 
 // UseExporters is like UseRecords, but tells the reader which nodes to ask. It is for the operator itself.
-func (s *storage) UseExporters(read effect.Reader) { s.readRecords.Store(&read) }
+func (s *storage) UseExporters(read verdict.RecordReader) { s.readRecords.Store(&read) }
 
 // queryReplicas returns a query for the nodes of the given replicas.
-func queryReplicas(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span event.Span) effect.Query {
-	q := effect.Query{Workload: w.Ref(), Container: w.Spec.ContainerName, Span: span}
+func queryReplicas(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span event.Span) verdict.RecordQuery {
+	q := verdict.RecordQuery{Workload: w.Ref(), Container: w.Spec.ContainerName, Span: span}
 	for _, r := range replicas {
 		if r.Node != "" && !slices.Contains(q.Nodes, r.Node) {
 			q.Nodes = append(q.Nodes, r.Node)
@@ -48,20 +47,20 @@ func queryReplicas(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span
 
 // awaitsEffect reports whether the last change of a finding is still being measured. w may be nil.
 func (s *storage) awaitsEffect(w *v1alpha1.WorkloadWhisper) bool {
-	return s.readRecords.Load() != nil && effect.IsDue(verdict.LastChange(w), s.opts.Now())
+	return s.readRecords.Load() != nil && verdict.IsEffectDue(verdict.LastChange(w), s.opts.Now())
 }
 
 // measureEffect measures how a container has run since the last change of its CPU limit, from the
 // exporters' records. It returns nil if no measurement is due or possible. w may be nil.
-func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica) *effect.Effect {
+func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica) *verdict.Effect {
 	last := verdict.LastChange(w)
 	now := s.opts.Now()
-	isDue := effect.IsDue(last, now) || effect.AwaitsProof(last, now)
+	isDue := verdict.IsEffectDue(last, now) || verdict.AwaitsProof(last, now)
 	if !isDue || s.readRecords.Load() == nil {
 		return nil
 	}
 
-	meter := s.measureLimit(ctx, queryReplicas(w, replicas, effect.SpanAfter(last, now)), last.LimitCores)
+	meter := s.measureLimit(ctx, queryReplicas(w, replicas, verdict.SpanAfter(last, now)), last.LimitCores)
 	e := meter.Worst()
 	if e == nil {
 		return nil
@@ -75,8 +74,8 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 
 	e.DropIncomparable(last.Before)
 
-	hadLatency := effect.IsRecorded(last) && last.After.SlowestRequestsSeconds != nil
-	isFirstLatency := e.SlowestRequestsSeconds != nil && !hadLatency && effect.IsDue(last, now)
+	hadLatency := verdict.IsRecorded(last) && last.After.SlowestRequestsSeconds != nil
+	isFirstLatency := e.SlowestRequestsSeconds != nil && !hadLatency && verdict.IsEffectDue(last, now)
 	if isFirstLatency && last.Before.SlowestRequestsSeconds == nil {
 		e.Before = s.measureOldLimit(ctx, w, last)
 	}
@@ -87,13 +86,13 @@ func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper
 // measureOldLimit is for a limit that was changed before any source had reported its latency. It asks all
 // nodes, because the old pods are gone.
 func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisper, c *v1alpha1.WorkloadChange) v1alpha1.Performance {
-	q := effect.Query{Workload: w.Ref(), Container: w.Spec.ContainerName, AllNodes: true, Span: effect.SpanBefore(c)}
+	q := verdict.RecordQuery{Workload: w.Ref(), Container: w.Spec.ContainerName, AllNodes: true, Span: verdict.SpanBefore(c)}
 	before := s.measureLimit(ctx, q, c.FromCores).Worst()
 	if before == nil {
 		return v1alpha1.Performance{}
 	}
 
-	if !replica.MissesQueue(before.Performance) {
+	if !harm.MissesQueue(before.Performance) {
 		before.QueueSeconds = nil
 		before.Saturated = false
 	}
@@ -102,11 +101,11 @@ func (s *storage) measureOldLimit(ctx context.Context, w *v1alpha1.WorkloadWhisp
 	return before.Performance
 }
 
-func (s *storage) measureLimit(ctx context.Context, q effect.Query, cores float64) *effect.Meter {
+func (s *storage) measureLimit(ctx context.Context, q verdict.RecordQuery, cores float64) *verdict.Meter {
 	ctx, cancel := context.WithTimeout(ctx, recordsTimeout)
 	defer cancel()
 
-	meter := effect.NewMeter(cores)
+	meter := verdict.NewMeter(cores)
 	read := *s.readRecords.Load()
 	if err := read(ctx, q, meter.Add); err != nil {
 		s.opts.Logger.WarnContext(ctx, "Failed to read the exporters' records; the result of a new CPU limit is incomplete",

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
@@ -41,7 +41,7 @@ type Metrics struct {
 	sensitiveContainers
 }
 
-type sensitiveContainers = sensitive.Holder
+type sensitiveContainers = annotation.Holder
 
 // NewMetrics registers the metrics.
 func NewMetrics(r prometheus.Registerer) *Metrics {
@@ -95,7 +95,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Help: "1 for each namespace whose annotation latency-sensitive is true. It applies to all pods whose workload has no series in " +
 				"workload_latency_sensitive, except for Jobs. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace"}),
-		sensitiveContainers: sensitive.Hold(sensitive.Gauges{
+		sensitiveContainers: annotation.Hold(annotation.Gauges{
 			OfWorkloads: factory.NewGaugeVec(prometheus.GaugeOpts{
 				Name: metricPrefix + "workload_container_latency_sensitive",
 				Help: "Like workload_latency_sensitive, but 1 for each listed container.",

@@ -11,12 +11,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 const (
@@ -75,14 +74,14 @@ func setMeasuredFix(w *v1alpha1.WorkloadWhisper) {
 		use = nil
 	}
 
-	w.Spec.Insights = threadshare.WithFixInsight(w.Spec.Insights, use)
-	w.Status.Recommendations = threadshare.WithFixRecommendation(w.Status.Recommendations, use)
+	w.Spec.Insights = cheaper.WithFixInsight(w.Spec.Insights, use)
+	w.Status.Recommendations = cheaper.WithFixRecommendation(w.Status.Recommendations, use)
 }
 
 // awaitsQuotaUse reports whether a new finding may soon have enough samples for advice.
 func (s *storage) awaitsQuotaUse(w *v1alpha1.WorkloadWhisper) bool {
 	isNew := w.Status.FirstSeen != nil && s.opts.Now().Sub(w.Status.FirstSeen.Time) < quotaUseWait
-	return s.readRecords.Load() != nil && isNew && isThrottledContainer(w) && !threadshare.IsReliable(w.Status.QuotaUse)
+	return s.readRecords.Load() != nil && isNew && isThrottledContainer(w) && !cheaper.IsUseReliable(w.Status.QuotaUse)
 }
 
 // updateQuotaUse records in w's status which threads or commands used the CPU quota. It asks the
@@ -91,7 +90,7 @@ func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhispe
 	if s.readRecords.Load() == nil || !isThrottledContainer(w) {
 		return
 	}
-	if impact.IsPast(w.Status.Impact) && w.Status.QuotaUse != nil {
+	if harm.IsPast(w.Status.Impact) && w.Status.QuotaUse != nil {
 		return // Keep the result from the time of the harm.
 	}
 
@@ -102,7 +101,7 @@ func (s *storage) updateQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhispe
 		s.quotaUse.results.Add(key, latest, quotaUseInterval)
 	}
 
-	w.Status.QuotaUse = threadshare.Update(w.Status.QuotaUse, latest.(*v1alpha1.QuotaUse).DeepCopy())
+	w.Status.QuotaUse = cheaper.UpdateUse(w.Status.QuotaUse, latest.(*v1alpha1.QuotaUse).DeepCopy())
 }
 
 // readQuotaUse returns what used the CPU quota of the most throttled replica. It returns nil while
@@ -137,11 +136,11 @@ func (s *storage) readQuotaUse(ctx context.Context, w *v1alpha1.WorkloadWhisper,
 
 	atCurrentLimit := slices.DeleteFunc(runs, func(c event.ContainerRecord) bool { return !isAtCPULimit(w, c.CPULimit) })
 
-	return threadshare.OfMostThrottled(atCurrentLimit)
+	return cheaper.UseOfMostThrottled(atCurrentLimit)
 }
 
 // queryWorstReplica returns a query for the worst replica, or for a sample if that replica is unknown or gone.
-func queryWorstReplica(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span event.Span) effect.Query {
+func queryWorstReplica(w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica, span event.Span) verdict.RecordQuery {
 	const sampleSize = 10
 
 	worst := ptr.Deref(w.Status.WorstReplica, v1alpha1.Replica{}).Pod

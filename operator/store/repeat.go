@@ -8,11 +8,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -42,7 +42,7 @@ func (k *Kubernetes) mergeRepeats(ctx context.Context, id finding.Key, signals [
 	// Keep what was adjusted to the cluster and to the other replicas.
 	next.Status.Recommendations = old.Status.Recommendations
 	next.Status.Columns.SetTo = old.Status.Columns.SetTo
-	wasExemptedByBudget := impact.TypeOf(old.Status.Impact) == v1alpha1.ImpactSlowerBatch && impact.IsHarm(impact.OfPod(old))
+	wasExemptedByBudget := harm.TypeOf(old.Status.Impact) == v1alpha1.ImpactSlowerBatch && harm.IsHarm(harm.OfPod(old))
 	if wasExemptedByBudget {
 		markAsBatch(next)
 	}

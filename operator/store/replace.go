@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -91,7 +91,7 @@ func (s *storage) listReplaceable(ctx context.Context, kind, namespace string) (
 	}
 
 	slices.SortStableFunc(all, func(a, b replaceable) int {
-		return cmp.Or(impact.Compare(b.impact, a.impact), cmp.Compare(a.tieRank(), b.tieRank()))
+		return cmp.Or(harm.Compare(b.impact, a.impact), cmp.Compare(a.tieRank(), b.tieRank()))
 	})
 	return all, nil
 }
@@ -113,7 +113,7 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 		r.about = event.Head{Type: string(w.Spec.SignalType), Namespace: w.Namespace, PodName: w.Spec.PodName, ContainerName: w.Spec.ContainerName}
 		r.impact = w.Status.Impact
 		if r.impact == nil { // An earlier release stored the finding.
-			r.impact = impact.OfPod(w)
+			r.impact = harm.OfPod(w)
 		}
 
 		canBeRestored := w.Spec.Source != v1alpha1.SourceManual && w.Status.Resize == nil
@@ -121,7 +121,7 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 	case *v1alpha1.WorkloadWhisper:
 		r.meta = &w.ObjectMeta
 		r.about = signalAbout(w).Head
-		r.impact = cmp.Or(w.Status.Impact, impact.None())
+		r.impact = cmp.Or(w.Status.Impact, harm.None())
 
 		canBeRestored := w.Status.Reason() != v1alpha1.ReasonResizedInPlace
 		return r, w.Status.Phase == v1alpha1.Active && !w.Spec.Unverified && canBeRestored
@@ -132,12 +132,12 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 
 // outweighs reports whether a finding with impact a may replace a finding with impact b.
 func outweighs(a, b *v1alpha1.Impact) bool {
-	if impact.Compare(a, b) >= 0 {
+	if harm.Compare(a, b) >= 0 {
 		return false
 	}
-	if a.Type != b.Type || impact.IsPast(a) != impact.IsPast(b) {
+	if a.Type != b.Type || harm.IsPast(a) != harm.IsPast(b) {
 		return true
 	}
 
-	return impact.Matters(a) && impact.ExceedsByFactor(a, b, replaceFactor)
+	return harm.Matters(a) && harm.ExceedsByFactor(a, b, replaceFactor)
 }

@@ -12,12 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 // clusterWithReplicas has a Deployment whose pods have a limit of 500m.
@@ -92,10 +91,10 @@ func TestWorkloadIsAsSevereAsItsWorstPod(t *testing.T) {
 			stored[step%replicas] = pod
 			ofPods[step%replicas] = pod.Spec.Severity
 
-			want := severity.Max(ofPods[0], severity.Max(ofPods[1], ofPods[2]))
+			want := harm.MaxSeverity(ofPods[0], harm.MaxSeverity(ofPods[1], ofPods[2]))
 			w := b.reconcileWorkloadOf(pod)
-			if impact.IsHarm(w.Status.Impact) { // The harm may be from an earlier step.
-				want = severity.Max(want, severity.Warning)
+			if harm.IsHarm(w.Status.Impact) { // The harm may be from an earlier step.
+				want = harm.MaxSeverity(want, harm.Warning)
 			}
 			require.Equal(t, want, w.Spec.Severity, "seed %d, step %d, pods %v", seed, step, ofPods)
 		}
@@ -103,7 +102,7 @@ func TestWorkloadIsAsSevereAsItsWorstPod(t *testing.T) {
 }
 
 func TestARestartByTheLimitIsCriticalForPodAndWorkload(t *testing.T) {
-	for throttledPercent, want := range map[float64]v1alpha1.Severity{90: severity.Critical, 20: severity.Warning} {
+	for throttledPercent, want := range map[float64]v1alpha1.Severity{90: harm.Critical, 20: harm.Warning} {
 		b := clusterWithReplicas(t, 1)
 		restart := reportOn("web-0", 1.1)
 		restart.Type = event.TypeContainerRestart
@@ -123,8 +122,8 @@ func TestASteadyLoadKeepsItsSeverity(t *testing.T) {
 	b := clusterWithReplicas(t, 1)
 	for _, percent := range []float64{26, 24, 20, 25, 22} {
 		pod := b.send(throttledReplica(0, percent, 0.075))
-		assert.Equal(t, severity.Warning, pod.Spec.Severity, percent)
-		assert.Equal(t, severity.Warning, b.reconcileWorkloadOf(pod).Spec.Severity, percent)
+		assert.Equal(t, harm.Warning, pod.Spec.Severity, percent)
+		assert.Equal(t, harm.Warning, b.reconcileWorkloadOf(pod).Spec.Severity, percent)
 	}
 }
 
@@ -133,14 +132,14 @@ func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
 		b := clusterWithReplicas(t, 1)
 		isAnnotated := true
 		b.cluster.UseLatencySensitivity(func(ctx context.Context, _, _, _ string) bool {
-			return isAnnotated && sensitive.ContainerIn(ctx) == "app"
+			return isAnnotated && annotation.ContainerIn(ctx) == "app"
 		})
 
 		webhook := throttledReplica(0, 70, 0.07)
 		webhook.CPU.RareRequestDelaySeconds = new(1.1)
 		webhook.LatencySensitive = true
 		pod := b.send(webhook)
-		require.True(t, impact.Continues(b.reconcileWorkloadOf(pod).Status.Impact), name)
+		require.True(t, harm.Continues(b.reconcileWorkloadOf(pod).Status.Impact), name)
 
 		// Unlike an API server, the fake client keeps the fields that a later apply omits.
 		require.NoError(t, b.cluster.client.Delete(t.Context(), pod))
@@ -149,8 +148,8 @@ func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
 		webhook.CPU.RareDelayIsHarmless = staysAnnotated
 
 		w := b.reconcileWorkloadOf(b.send(webhook))
-		assert.Equal(t, staysAnnotated, impact.IsPast(w.Status.Impact), name)
-		assert.Equal(t, staysAnnotated, w.Spec.Severity == severity.Warning, name)
+		assert.Equal(t, staysAnnotated, harm.IsPast(w.Status.Impact), name)
+		assert.Equal(t, staysAnnotated, w.Spec.Severity == harm.Warning, name)
 	}
 }
 
@@ -161,10 +160,10 @@ func TestSeverityOfAnAlert(t *testing.T) {
 		replicas int
 		want     v1alpha1.Severity
 	}{
-		"the only pod explains the alert":      {"KernelGossipCPULimitLow", new(85.0), 1, severity.Info},
-		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, severity.Warning},
-		"mild throttling":                      {"KernelGossipCPULimitLow", new(10.0), 2, severity.Info},
-		"a warning about harm lost its values": {"KernelGossipCPULimitHarmful", nil, 2, severity.Warning},
+		"the only pod explains the alert":      {"KernelGossipCPULimitLow", new(85.0), 1, harm.Info},
+		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, harm.Warning},
+		"mild throttling":                      {"KernelGossipCPULimitLow", new(10.0), 2, harm.Info},
+		"a warning about harm lost its values": {"KernelGossipCPULimitHarmful", nil, 2, harm.Warning},
 	} {
 		b := clusterWithReplicas(t, c.replicas)
 		alert := needing(t, nil)

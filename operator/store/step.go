@@ -10,10 +10,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -83,7 +82,7 @@ func (k *Kubernetes) countWaitingWorkloads(ctx context.Context, w *v1alpha1.Kern
 
 // exemptWaiting treats a workload whose budget is off as batch work if it waits for a CPU, as the alert does.
 func (k *Kubernetes) exemptWaiting(ctx context.Context, w *v1alpha1.KernelWhisper) {
-	isStarved := w.Spec.SignalType == event.TypeCPUStarvation && impact.IsHarm(w.Status.Impact)
+	isStarved := w.Spec.SignalType == event.TypeCPUStarvation && harm.IsHarm(w.Status.Impact)
 	if isStarved && k.budgetIsOff != nil && k.budgetIsOff(ctx, w.Namespace, w.Ref().Kind, w.Ref().Name) {
 		markAsBatch(w)
 	}
@@ -91,8 +90,8 @@ func (k *Kubernetes) exemptWaiting(ctx context.Context, w *v1alpha1.KernelWhispe
 
 func markAsBatch(w *v1alpha1.KernelWhisper) {
 	w.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
-	w.Status.Columns.Impact = impact.Column(w.Status.Impact)
-	if w.Spec.Severity == severity.Critical { // Only harm is critical.
-		w.Spec.Severity = severity.Warning
+	w.Status.Columns.Impact = harm.Column(w.Status.Impact)
+	if w.Spec.Severity == harm.Critical { // Only harm is critical.
+		w.Spec.Severity = harm.Warning
 	}
 }

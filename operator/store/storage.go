@@ -26,8 +26,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
-	"github.com/kernel-gossip/kernel-gossip/operator/notify"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // backend reads and writes objects in an API server or a directory.
@@ -83,7 +82,7 @@ type storage struct {
 	reconciling keymutex.KeyMutex
 	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
 	isSensitive func(ctx context.Context, namespace, kind, name string) bool // may be nil
-	readRecords atomic.Pointer[effect.Reader]
+	readRecords atomic.Pointer[verdict.RecordReader]
 	quotaUse    *quotaUseQueries
 	early       earlyEvidence
 }
@@ -99,7 +98,7 @@ func (s *storage) lockBackend() (release func()) {
 
 func newStorage(b backend, opts Options) storage {
 	opts.Logger = cmp.Or(opts.Logger, slog.New(slog.DiscardHandler))
-	opts.Recorder = cmp.Or(opts.Recorder, notify.New(opts.Logger, nil))
+	opts.Recorder = cmp.Or(opts.Recorder, NewRecorder(opts.Logger, nil))
 	if opts.Metrics == nil {
 		opts.Metrics = NewMetrics(prometheus.NewRegistry())
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/notify"
 )
 
 // Limits are the maximum numbers of objects of one kind. 0 means no limit.
@@ -38,7 +37,7 @@ type Options struct {
 	// AlertSilence is as in finding.Retention.
 	AlertSilence time.Duration
 	// Recorder is notified of changes. The default Recorder only logs the changes.
-	Recorder *notify.Recorder
+	Recorder *Recorder
 	Metrics  *Metrics
 	Logger   *slog.Logger
 	// Now is the clock. The default is time.Now.

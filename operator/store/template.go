@@ -16,10 +16,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
-	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -50,7 +49,7 @@ func (k *Kubernetes) readWorkload(ctx context.Context, id change.Workload, conta
 
 func (*Directory) readWorkload(_ context.Context, id change.Workload, _ string, replicas int64) (podtemplate.Workload, error) {
 	return podtemplate.Workload{
-		Rollout: rollout.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
+		Rollout: podtemplate.Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
 		Unknown: errors.New("the operator runs without access to the cluster"),
 	}, nil
 }

@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -132,7 +132,7 @@ func newNeighbours(p *containerHistory, span Span) map[string]time.Time {
 				recordStart = s.Start
 			}
 			for _, n := range s.WaitedFor {
-				competes := n.Name != self && n.Name != waiting.Unnamed && n.Seconds >= minCompetingShare*s.Seconds
+				competes := n.Name != self && n.Name != cause.Unnamed && n.Seconds >= minCompetingShare*s.Seconds
 				if !competes {
 					continue
 				}

@@ -7,22 +7,21 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
 )
 
 // memoryTotal holds the memory values of one container's steps.
 type memoryTotal struct {
 	stallSeconds, refaultedBytes, workingSetBytes, oomKills evidence.Number
 
-	stallSecondsByScope [shortage.Node + 1]float64
+	stallSecondsByScope [evidence.ScopeNode + 1]float64
 	lastKillAt          time.Time
-	lastKillScope       shortage.Scope
+	lastKillScope       evidence.MemoryScope
 }
 
 func (m *memoryTotal) add(s *event.RecordedStep, fraction float64) {
 	stalled := evidence.Optional(s.MemoryStallSeconds).Times(fraction)
 	kills := evidence.Optional(s.OOMKills)
-	scope := shortage.Parse(s.MemoryShortage)
+	scope := evidence.ParseMemoryScope(s.MemoryShortage)
 
 	m.stallSeconds = m.stallSeconds.Plus(stalled)
 	m.refaultedBytes = m.refaultedBytes.Plus(evidence.Optional(s.RefaultedBytes).Times(fraction))
@@ -37,13 +36,13 @@ func (m *memoryTotal) add(s *event.RecordedStep, fraction float64) {
 }
 
 // scope returns whose memory ran out in the last OOM kill, or else in most of the stalled time.
-func (m *memoryTotal) scope() shortage.Scope {
+func (m *memoryTotal) scope() evidence.MemoryScope {
 	if !m.lastKillAt.IsZero() {
 		return m.lastKillScope
 	}
 
 	seconds := m.stallSecondsByScope[:]
-	return shortage.Scope(slices.Index(seconds, slices.Max(seconds)))
+	return evidence.MemoryScope(slices.Index(seconds, slices.Max(seconds)))
 }
 
 func (t *total) memoryEvidence() evidence.Memory {

@@ -2,7 +2,7 @@ package why
 
 import (
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -12,7 +12,7 @@ func (p *containerHistory) findQuotaUse(records []event.Record) *v1alpha1.QuotaU
 	for _, other := range splitByContainer(records) {
 		samePod := other.Node == p.Node && other.namespace == p.namespace && other.pod == p.pod
 		if samePod && other.container == p.container {
-			return threadshare.OfMostThrottled(other.Containers)
+			return cheaper.UseOfMostThrottled(other.Containers)
 		}
 	}
 	return nil

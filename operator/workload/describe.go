@@ -9,12 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/replica"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // describeFinding writes the evidence of a verdict's best observation into a finding, with the advice.
@@ -68,12 +67,12 @@ func describeResize(v verdict.Verdict) string {
 func confirmStep(w *v1alpha1.WorkloadWhisper, peaks []v1alpha1.Replica) {
 	e := &w.Spec.Evidence
 	step, _ := verdict.NeededLimit(w.Spec.Finding, *e)
-	current := replica.FromEvidence(*e, nil)
+	current := harm.ReplicaFromEvidence(*e, nil)
 	current.RecommendedIsStep = e.RecommendedIsStep
 	load := highestLoad(append(slices.Clone(peaks), current))
 
 	wasEnough := slices.ContainsFunc(w.Status.Changes, func(c v1alpha1.WorkloadChange) bool {
-		sawLoad := replica.Reaches(replica.LoadOf(c.After), load, replica.SameLoad)
+		sawLoad := harm.ReachesLoad(harm.LoadOf(c.After), load, harm.SameLoad)
 		return event.SameLimit(c.LimitCores, step.Cores()) && Enough(c) && sawLoad
 	})
 	if e.RecommendedIsStep && wasEnough {
@@ -110,7 +109,7 @@ func explainActive(v verdict.Verdict) (reason, message string) {
 	switch source := v.Observations[0].Source; {
 	case v.Outcome == verdict.ResizedInPlace:
 		return v1alpha1.ReasonResizedInPlace, "pods were resized in place, but the limit in the pod template is still too low"
-	case source == v1alpha1.ObservedByPods && impact.IsPast(v.Impact):
+	case source == v1alpha1.ObservedByPods && harm.IsPast(v.Impact):
 		return v1alpha1.ReasonPodFindings, "the findings of the pods showed harm in the last day"
 	case source == v1alpha1.ObservedByPods:
 		return v1alpha1.ReasonPodFindings, "the findings of the pods show the problem"
@@ -146,7 +145,7 @@ func explainEnd(outcome verdict.Outcome, source v1alpha1.Observer) (reason, mess
 
 // setColumns sets the columns of kubectl get.
 func setColumns(w *v1alpha1.WorkloadWhisper) {
-	row := replica.Row(w)
-	w.Status.SetColumns(row.ThrottlePercentage, replica.LimitOf(row))
-	impact.AddColumns(&w.Status.Columns, w.Status.Impact, row.CPUUsageCores)
+	row := harm.Row(w)
+	w.Status.SetColumns(row.ThrottlePercentage, harm.LimitOf(row))
+	harm.AddColumns(&w.Status.Columns, w.Status.Impact, row.CPUUsageCores)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // Merge applies a report to a copy of the existing WorkloadWhisper, and returns the copy. If the

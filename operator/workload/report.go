@@ -15,7 +15,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // These are the names of the alerts about workloads.

@@ -9,7 +9,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
-	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -122,7 +121,7 @@ func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
 
 	// If this is the only command, no other text says when the change reaches the pods.
 	pace := x.cluster.Rollout.Describe()
-	if k.Required && k.Command != "" && !rollout.IsOrdinary(pace) && x.cluster.Rollout.Warning() == "" {
+	if k.Required && k.Command != "" && !podtemplate.IsOrdinaryRollout(pace) && x.cluster.Rollout.Warning() == "" {
 		k.Reason += " " + pace
 	}
 

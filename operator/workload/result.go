@@ -8,10 +8,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/replica"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/effect"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // recordChange records the current limit if it is new, and the throttling that was reported at that
@@ -34,7 +33,7 @@ func recordChange(w *v1alpha1.WorkloadWhisper, in verdict.Input, v verdict.Verdi
 
 		// The exporters' records take precedence, unless they cover fewer replicas.
 		switch {
-		case !effect.IsRecorded(last), e.Unmeasured < last.UnmeasuredReplicas:
+		case !verdict.IsRecorded(last), e.Unmeasured < last.UnmeasuredReplicas:
 			last.After = e.Performance
 		case r.Interim && e.Unmeasured > last.UnmeasuredReplicas:
 			continue
@@ -56,7 +55,7 @@ func recordChange(w *v1alpha1.WorkloadWhisper, in verdict.Input, v verdict.Verdi
 // counters in Prometheus, the records can omit the boot of new pods.
 func isLeftToRecords(c *v1alpha1.WorkloadChange, now time.Time) bool {
 	hasThrottling := c.InterimPercentage != nil || c.MeasuredPercentage != nil
-	return hasThrottling && c.UnmeasuredReplicas == 0 && effect.IsDue(c, now)
+	return hasThrottling && c.UnmeasuredReplicas == 0 && verdict.IsEffectDue(c, now)
 }
 
 // poolBaseline uses the earlier throttling of all replicas, for a result that has no worst replica either.
@@ -66,8 +65,8 @@ func poolBaseline(c *v1alpha1.WorkloadChange, before v1alpha1.WorkloadEvidence) 
 	}
 }
 
-func effectInReport(r verdict.Report, in verdict.Input) *effect.Effect {
-	e := &effect.Effect{Replica: replica.FromEvidence(r.Evidence, nil), StopSeconds: r.StopSeconds}
+func effectInReport(r verdict.Report, in verdict.Input) *verdict.Effect {
+	e := &verdict.Effect{Replica: harm.ReplicaFromEvidence(r.Evidence, nil), StopSeconds: r.StopSeconds}
 	e.LimitCores = ptr.Deref(r.Evidence.CPULimitCores, 0) // The worst replica can have a higher limit.
 
 	// A pending pod runs nothing that could be measured.
@@ -89,8 +88,8 @@ func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1al
 	}
 	e = new(*e)
 	e.Unmeasured += in.Cluster.UnreadPods
-	replica.FillGaps(&last.Before, e.Before)
-	if e.Need.Cores > 0 && e.Unmeasured == 0 && effect.IsDue(last, in.Now) {
+	harm.FillGaps(&last.Before, e.Before)
+	if e.Need.Cores > 0 && e.Unmeasured == 0 && verdict.IsEffectDue(last, in.Now) {
 		last.NeededCores = min(e.Need.Cores, MaxCores)
 		last.NeedMeasuredSeconds = math.Round(e.Need.Seconds)
 	}
@@ -107,7 +106,7 @@ func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1al
 	earlier := last.After
 	last.After = e.Performance
 	if e.RequestsPerSecond == nil { // The last values stay if the tracing has ended.
-		replica.FillGaps(&last.After, earlier)
+		harm.FillGaps(&last.After, earlier)
 	}
 	last.UnmeasuredReplicas = e.Unmeasured
 
@@ -122,11 +121,11 @@ func recordEffect(w *v1alpha1.WorkloadWhisper, in verdict.Input) (measured *v1al
 }
 
 // reviseResult replaces a final result that proved nothing, once a measurement proves or refutes the limit.
-func reviseResult(c *v1alpha1.WorkloadChange, e *effect.Effect, now time.Time) {
-	if !effect.IsRecorded(c) && effect.IsDue(c, now) && e.Unmeasured == 0 {
-		replica.FillGaps(&c.After, e.Performance)
+func reviseResult(c *v1alpha1.WorkloadChange, e *verdict.Effect, now time.Time) {
+	if !verdict.IsRecorded(c) && verdict.IsEffectDue(c, now) && e.Unmeasured == 0 {
+		harm.FillGaps(&c.After, e.Performance)
 	}
-	if !effect.AwaitsProof(c, now) || e.ThrottlePercentage == nil || !e.IsFinal(c, now) {
+	if !verdict.AwaitsProof(c, now) || e.ThrottlePercentage == nil || !e.IsFinal(c, now) {
 		return
 	}
 
@@ -134,13 +133,13 @@ func reviseResult(c *v1alpha1.WorkloadChange, e *effect.Effect, now time.Time) {
 	revised := *c
 	revised.After = e.Performance
 	setThrottling(&revised, e, final)
-	if !effect.AwaitsProof(&revised, now) || revised.UnmeasuredReplicas < c.UnmeasuredReplicas {
+	if !verdict.AwaitsProof(&revised, now) || revised.UnmeasuredReplicas < c.UnmeasuredReplicas {
 		*c = revised
 	}
 }
 
 // setThrottling stores the throttling at the new limit, and reports whether it is the first final value.
-func setThrottling(c *v1alpha1.WorkloadChange, e *effect.Effect, final bool) bool {
+func setThrottling(c *v1alpha1.WorkloadChange, e *verdict.Effect, final bool) bool {
 	c.UnmeasuredReplicas = e.Unmeasured
 	if !final {
 		c.InterimPercentage = e.ThrottlePercentage

@@ -6,7 +6,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -48,7 +48,7 @@ func (x *recommender) offerRunningLimit() {
 func (x *recommender) needsFastStart() bool {
 	st := &x.whisper.Status
 	restartedEarlier := slices.ContainsFunc(st.Peaks, func(p v1alpha1.Replica) bool { return ptr.Deref(p.Restarts, 0) > 0 })
-	showsRestarts := x.evidence.Restarts != nil || impact.TypeOf(st.Impact) == v1alpha1.ImpactRestarts
+	showsRestarts := x.evidence.Restarts != nil || harm.TypeOf(st.Impact) == v1alpha1.ImpactRestarts
 
 	return x.whisper.Ref().IsBatch() || showsRestarts || restartedEarlier
 }

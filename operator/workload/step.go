@@ -9,10 +9,10 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -36,7 +36,7 @@ func WaitsForPods(w *v1alpha1.KernelWhisper) bool {
 	f := advice.OfWhisper(w)
 	isHarmless := evidence.DecodeCPUWait(w.Spec.Evidence.Values).Harmless == evidence.Yes
 
-	return !isHarmless && f.Waiting().Remedy() == waiting.HigherRequest
+	return !isHarmless && f.Waiting().Remedy() == cause.HigherRequest
 }
 
 // WaitingPod holds what the cluster says about the pod of a finding. The pod must have the finding's
@@ -60,7 +60,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 	causes := f.Waiting()
 	container := p.describeContainer(running)
 	next, withheld := causes.NextRequest(container)
-	if withheld != waiting.Offered {
+	if withheld != cause.Offered {
 		return explainWithheldRequest(withheld, container)
 	}
 
@@ -86,7 +86,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 	}
 
 	if !causes.Gains(container, plan.Value) {
-		r := explainWithheldRequest(waiting.SmallGain, container)
+		r := explainWithheldRequest(cause.SmallGain, container)
 		if plan.Capped {
 			r.Reason = change.Explain(r.Reason, plan.Notes[0]) // The first note says what capped the request.
 		}
@@ -105,9 +105,9 @@ func (x *site) recommendRequestStep(planner *change.Planner, plan change.Plan, n
 		Confidence:     advice.Medium,
 	}
 
-	r.Reason = "The container has no request now. " + waiting.Caveat
+	r.Reason = "The container has no request now. " + cause.RequestStepCaveat
 	if present > 0 {
-		r.Reason = "The request is " + admission.Format(cpu, present) + " now. " + waiting.Caveat
+		r.Reason = "The request is " + admission.Format(cpu, present) + " now. " + cause.RequestStepCaveat
 	}
 
 	obstacle := cmp.Or(x.cluster.RequestObstacle(planner, plan.Change), x.findObstacle(plan.Change))
@@ -125,8 +125,8 @@ func (x *site) recommendRequestStep(planner *change.Planner, plan change.Plan, n
 
 // describeContainer returns the facts that decide the container's next CPU request. The planner has the
 // resources of the running pod.
-func (p WaitingPod) describeContainer(running *change.Planner) waiting.Container {
-	c := waiting.Container{
+func (p WaitingPod) describeContainer(running *change.Planner) cause.RequestFacts {
+	c := cause.RequestFacts{
 		PodRequest:       running.PodRequest(cpu),
 		Guaranteed:       running.Guaranteed(),
 		OptedOut:         p.BudgetOff,
@@ -144,21 +144,21 @@ func (p WaitingPod) describeContainer(running *change.Planner) waiting.Container
 }
 
 // explainWithheldRequest explains why no request is recommended.
-func explainWithheldRequest(why waiting.Withheld, c waiting.Container) v1alpha1.Recommendation {
+func explainWithheldRequest(why cause.Withheld, c cause.RequestFacts) v1alpha1.Recommendation {
 	const move = " Move the pod to a less busy node, or limit the pods that use the CPU."
 	action := advice.SpreadLoad
 	var because string
 	switch why {
-	case waiting.Batch, waiting.OptedOut:
+	case cause.Batch, cause.OptedOut:
 		because = "batch work would take the CPU from servers. If the work finishes in time, no action is needed. Otherwise, run it on a less busy node."
-	case waiting.Guaranteed:
+	case cause.Guaranteed:
 		because = "the request of a Guaranteed pod must equal its limit." + move
-	case waiting.Autoscaled:
+	case cause.Autoscaled:
 		action = advice.ReviewResourceRequests
 		because = "a VerticalPodAutoscaler would override it. To get a higher request, raise the autoscaler's minAllowed."
-	case waiting.NodeFull:
+	case cause.NodeFull:
 		because = fmt.Sprintf("the node is full: %d of its workloads wait for a CPU, and higher requests for all would help none. Add a node, or move pods to other nodes.", c.WaitingWorkloads)
-	case waiting.LargeRequest:
+	case cause.LargeRequest:
 		because = "the container already requests " + admission.Format(cpu, c.Request) + "." + move
 	default:
 		because = "the CPU is divided by the requests of whole pods, and a step for this container would not double the pod's request." + move

@@ -12,9 +12,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
-	"github.com/kernel-gossip/kernel-gossip/internal/rollout"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/internal/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // Template is the cluster's configuration of a workload. The zero value has no constraints.
@@ -164,7 +163,7 @@ func (t Template) resolveWorkload(spec v1alpha1.WorkloadWhisperSpec) podtemplate
 // workloadFromFields builds a workload's configuration from the exported fields of t.
 func (t Template) workloadFromFields(spec v1alpha1.WorkloadWhisperSpec) podtemplate.Workload {
 	replicas := max(1, ptr.Deref(spec.Evidence.Replicas, 0))
-	w := podtemplate.Workload{Lacks: t.Lacks, Rollout: rollout.Rollout{Kind: spec.WorkloadKind, Replicas: replicas}}
+	w := podtemplate.Workload{Lacks: t.Lacks, Rollout: podtemplate.Rollout{Kind: spec.WorkloadKind, Replicas: replicas}}
 	switch {
 	case t.Controller != "":
 		w.Manager = owner.Manager{Tool: owner.Controller, Kind: t.Controller}

@@ -10,9 +10,9 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 // busyDir has the published run of BenchmarkBusyNode.
@@ -112,7 +112,7 @@ func checkSmallNeighbor(tb testing.TB, r *results) {
 }
 
 func isCloseOrSaturated(i *v1alpha1.Impact, clientSeconds float64) bool {
-	return impact.IsSaturated(i) || withinFactor(busyFactor, i.QueueSeconds, clientSeconds)
+	return harm.IsSaturated(i) || withinFactor(busyFactor, i.QueueSeconds, clientSeconds)
 }
 
 func (r *results) busyTable() string {

@@ -8,9 +8,9 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 // checkTable says for how many programs kernel-gossip was right.
@@ -106,7 +106,7 @@ func (r *result) delayMatchesAlert() bool {
 
 func (r *result) getsMostOfTheGain() bool { return r.gainShare() >= 0.9 }
 
-func (r *result) hasNoFalseAdvice() bool { return len(threadshare.Fixes(r.QuotaUse)) == 0 }
+func (r *result) hasNoFalseAdvice() bool { return len(cheaper.FixesForUse(r.QuotaUse)) == 0 }
 
 // slowestRequests returns the stated duration of the slowest 1% of requests, or 0 if it is absent.
 func (s statement) slowestRequests() (before, after float64) {

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/threadshare"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -50,12 +50,12 @@ func (f *findings) active(container string) []v1alpha1.FindingStatus {
 func (f *findings) quotaUses(container string) []*v1alpha1.QuotaUse {
 	var all []*v1alpha1.QuotaUse
 	for _, w := range f.pods.Items {
-		if w.Spec.ContainerName == container && threadshare.IsReliable(w.Spec.Evidence.QuotaUse) {
+		if w.Spec.ContainerName == container && cheaper.IsUseReliable(w.Spec.Evidence.QuotaUse) {
 			all = append(all, w.Spec.Evidence.QuotaUse)
 		}
 	}
 	for _, w := range f.workloads.Items {
-		if w.Spec.ContainerName == container && threadshare.IsReliable(w.Status.QuotaUse) {
+		if w.Spec.ContainerName == container && cheaper.IsUseReliable(w.Status.QuotaUse) {
 			all = append(all, w.Status.QuotaUse)
 		}
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 const (
@@ -189,9 +189,9 @@ func (s statement) formatImpact() string {
 	isTraced := s.Impact.Type == v1alpha1.ImpactDelayedRequests && !s.Impact.LowerBound
 
 	switch {
-	case impact.IsSaturated(&s.Impact) && s.Impact.Type == v1alpha1.ImpactDelayedRequests:
+	case harm.IsSaturated(&s.Impact) && s.Impact.Type == v1alpha1.ImpactDelayedRequests:
 		return milliseconds(s.Impact.DelaySeconds) + ", saturated"
-	case impact.IsSaturated(&s.Impact):
+	case harm.IsSaturated(&s.Impact):
 		return "saturated"
 	case s.Impact.QueueSeconds > 0 && isTraced:
 		return milliseconds(s.Impact.DelaySeconds) + ", queued " + milliseconds(s.Impact.QueueSeconds)

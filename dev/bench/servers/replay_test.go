@@ -14,7 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 func readPublished(t *testing.T) *results {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 // Traces holds recorded runs, and describes the machine that they ran on.

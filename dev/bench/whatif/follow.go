@@ -8,7 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 // replicas is the number of runs that are added up as one workload. trials is the number of random

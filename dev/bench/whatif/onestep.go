@@ -10,8 +10,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
 )
 
 // A run needs a higher limit if its share of throttled periods exceeds minThrottled.

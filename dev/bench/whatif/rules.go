@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 // trivialRules returns methods that need no measurement.

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
-	"github.com/kernel-gossip/kernel-gossip/exporter/allow"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 )
 
 const (
@@ -129,7 +129,7 @@ func TestSchema(t *testing.T) {
 
 // TestSecurityEvents checks that the chart's schema and the exporter list the same security events.
 func TestSecurityEvents(t *testing.T) {
-	events := []any{allow.All}
+	events := []any{whisper.AllowAll}
 	for e := range bpf.SecurityEvents {
 		events = append(events, e.String())
 	}
@@ -196,7 +196,7 @@ func TestRender(t *testing.T) {
 			require.True(t, ok, out["exporter.yaml"])
 			var config struct{ Data map[string]string }
 			require.NoError(t, yaml.Unmarshal([]byte(second), &config))
-			list, err := allow.Parse([]byte(config.Data["allow.yaml"]))
+			list, err := whisper.ParseAllowlist([]byte(config.Data["allow.yaml"]))
 			require.NoError(t, err, name)
 			assert.Equal(t, name == "rules", list.Events("ci", map[string]string{"app": "builder"})[bpf.SecurityUnshare], name)
 			assert.Equal(t, name == "rules", list.Events("kube-system", nil)[bpf.SecurityBPF], name)

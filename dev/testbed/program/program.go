@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 )
 
 const giveUp = time.Minute
@@ -36,7 +36,7 @@ type Program struct {
 }
 
 // FreeAddress returns a loopback address whose port no other process takes.
-func FreeAddress() (string, error) { return testport.Reserve() }
+func FreeAddress() (string, error) { return nettest.ReservePort() }
 
 // Start runs a binary on a free loopback port, and returns when the binary is ready.
 func Start(ctx context.Context, binary string, args ...string) (*Program, error) {

@@ -27,13 +27,13 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	findings "github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 const fleetMinutes = 60
@@ -224,7 +224,7 @@ func (f *fleet) readPoller(minute int) map[string]*v1alpha1.Impact {
 
 	impacts := map[string]*v1alpha1.Impact{}
 	for _, w := range all {
-		impacts[w.Name] = impact.Worst(impact.OfWorkload(owner.Ref{}, w.Finding, w.Evidence, nil), w.Evidence.PastImpact)
+		impacts[w.Name] = harm.Worst(harm.OfWorkload(owner.Ref{}, w.Finding, w.Evidence, nil), w.Evidence.PastImpact)
 	}
 	return impacts
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/modeled"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
@@ -174,12 +174,12 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 		}
 		polled := f.readPoller(minute)
 		for name := range hardCases() {
-			assertSameCell(t, overview[name], impact.Cell(polled[name]), fmt.Sprintf("the poller about %s in minute %d", name, minute))
-			assertSameCell(t, overview[name], impact.Cell(list[name]), fmt.Sprintf("the list about %s in minute %d", name, minute))
+			assertSameCell(t, overview[name], harm.Cell(polled[name]), fmt.Sprintf("the poller about %s in minute %d", name, minute))
+			assertSameCell(t, overview[name], harm.Cell(list[name]), fmt.Sprintf("the list about %s in minute %d", name, minute))
 		}
-		assert.Equal(t, "rare requests +800ms", impact.Cell(list["webhook"]), minute)
-		assert.Equal(t, "rare requests +300ms", impact.Cell(list["many-tiny"]), minute)
-		assert.False(t, impact.Matters(list["one-burst"]), minute)
+		assert.Equal(t, "rare requests +800ms", harm.Cell(list["webhook"]), minute)
+		assert.Equal(t, "rare requests +300ms", harm.Cell(list["many-tiny"]), minute)
+		assert.False(t, harm.Matters(list["one-burst"]), minute)
 	}
 
 	harmed := []string{
@@ -202,7 +202,7 @@ func TestHarmInAFindingEndsWithTheVerdict(t *testing.T) {
 	f.play(ruleFiles(t, rules.ByWorkload))
 
 	for minute := 1; minute <= fleetMinutes; minute++ {
-		listed := impact.Cell(f.runOperator(minute)["web"])
+		listed := harm.Cell(f.runOperator(minute)["web"])
 		if minute >= 20 {
 			require.Equal(t, "latency +1.5s (past)", listed, "minute %d", minute)
 		}
@@ -225,9 +225,9 @@ func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 			for minute := 1; minute <= fleetMinutes; minute++ {
 				harmed, _ := readOverview(t, f.player, atMinute(minute))
 				require.Zero(t, harmed, "the Overview in minute %d", minute)
-				require.False(t, impact.IsHarm(f.runOperator(minute)["web"]), "the list in minute %d", minute)
+				require.False(t, harm.IsHarm(f.runOperator(minute)["web"]), "the list in minute %d", minute)
 			}
-			assert.False(t, impact.IsHarm(f.readPoller(fleetMinutes)["web"]))
+			assert.False(t, harm.IsHarm(f.readPoller(fleetMinutes)["web"]))
 			assert.Empty(t, f.query(warnedMinutes, fleetMinutes))
 		})
 	}

@@ -18,7 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -39,7 +39,7 @@ func sensitivityOf(value string) map[string]string {
 	if value == "" {
 		return nil
 	}
-	return map[string]string{sensitive.Annotation: value}
+	return map[string]string{annotation.Annotation: value}
 }
 
 func annotatedWebs() map[string]annotatedWeb {
@@ -60,7 +60,7 @@ func annotatedWebs() map[string]annotatedWeb {
 		"typo":            {own: "ap,worker,Logs", command: "=app,worker --overwrite", after: "app,worker", mistake: `no container "Logs", "ap"`},
 		"blank":           {own: " ", command: "=app --overwrite", after: "app", mistake: "it is empty"},
 		"template-label": {
-			misplace: func(d *appsv1.Deployment, _ *corev1.Pod) { d.Spec.Template.Labels[sensitive.Annotation] = "app" },
+			misplace: func(d *appsv1.Deployment, _ *corev1.Pod) { d.Spec.Template.Labels[annotation.Annotation] = "app" },
 			command:  "=app", after: "app", mistake: "a label in a template is ignored",
 		},
 		"template-differs": {
@@ -164,12 +164,12 @@ func TestTheAnnotationNamesContainers(t *testing.T) {
 				assert.Empty(t, command)
 				return
 			}
-			require.Equal(t, "kubectl annotate deployment web -n "+ns+" "+sensitive.Annotation+c.command, command, shown)
+			require.Equal(t, "kubectl annotate deployment web -n "+ns+" "+annotation.Annotation+c.command, command, shown)
 
 			b.kubectl(t, strings.Fields(command)[1:]...)
 			d := &appsv1.Deployment{}
 			require.NoError(t, b.api.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "web"}, d))
-			assert.Equal(t, c.after, d.Annotations[sensitive.Annotation])
+			assert.Equal(t, c.after, d.Annotations[annotation.Annotation])
 		})
 	}
 }

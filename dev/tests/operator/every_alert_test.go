@@ -19,7 +19,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
@@ -186,7 +186,7 @@ func startGuidesAlertmanager(t *testing.T, operator *process, token string) *pro
 		"repeat_interval: 5m", "repeat_interval: 15s",
 	).Replace("route:\n  receiver: nobody\n  group_interval: 20s\n  routes:\n" + routes + "\nreceivers:\n- name: nobody\n" + blocks[2])
 
-	return launch(t, programtest.Server(t, "prometheus-alertmanager"), testport.Address(t),
+	return launch(t, programtest.Server(t, "prometheus-alertmanager"), nettest.ReservedAddress(t),
 		"--config.file="+write(t, config), "--storage.path="+t.TempDir(), "--cluster.listen-address=").awaitReady(t, time.Minute)
 }
 

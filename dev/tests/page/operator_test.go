@@ -16,8 +16,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	findings "github.com/kernel-gossip/kernel-gossip/operator/page"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/view"
 )
 
 // hostileText has HTML, quotes, a command and a character that reverses the direction of writing.
@@ -50,9 +50,9 @@ func TestOperatorPage(t *testing.T) {
 	all.Store(&many)
 
 	ctx, stop := context.WithCancel(context.Background())
-	p, err := findings.New(ctx, findings.Config{
+	p, err := view.NewPage(ctx, view.PageConfig{
 		Findings: func(context.Context) (store.Findings, error) { return *all.Load(), nil },
-		Visible: func(http.ResponseWriter, *http.Request) findings.Visible {
+		Visible: func(http.ResponseWriter, *http.Request) view.Visible {
 			return func(context.Context, string) (bool, error) { return true, nil }
 		},
 		Cluster: true, ExporterNamespace: "kernel-gossip-node", GrafanaURL: "http://grafana.example", Log: slog.New(slog.DiscardHandler),
@@ -60,7 +60,7 @@ func TestOperatorPage(t *testing.T) {
 	require.NoError(t, err)
 	server := httptest.NewServer(p)
 	t.Cleanup(func() { stop(); server.Close() })
-	url := server.URL + findings.Path
+	url := server.URL + view.FindingsPath
 
 	t.Run("is small", func(t *testing.T) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, http.NoBody)

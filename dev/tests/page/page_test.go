@@ -24,10 +24,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	chromium "github.com/kernel-gossip/kernel-gossip/dev/testbed/browser"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
-	"github.com/kernel-gossip/kernel-gossip/exporter/gap"
-	landing "github.com/kernel-gossip/kernel-gossip/exporter/page"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/view"
 )
 
 // hostile is a cgroup path with markup, quotes and control characters.
@@ -112,7 +111,7 @@ func (b *browser) await(condition string) {
 // node serves the exporter's page with samples that the test creates.
 type node struct {
 	*httptest.Server
-	page *landing.Page
+	page *view.Page
 	snap atomic.Pointer[sampler.Snapshot]
 	n    int
 }
@@ -122,7 +121,7 @@ func newNode(t *testing.T) *node {
 	s := &node{}
 	ctx, stop := context.WithCancel(context.Background())
 	var err error
-	s.page, err = landing.New(ctx, landing.Config{
+	s.page, err = view.NewPage(ctx, view.PageConfig{
 		Snapshot: s.snap.Load, MetricsPath: "/metrics", CgroupMount: "/sys/fs/cgroup", Node: "node-1", Log: slog.New(slog.DiscardHandler),
 	})
 	require.NoError(t, err)
@@ -145,7 +144,7 @@ func (s *node) tick() {
 			Limit:      &cgroup.CPULimit{Quota: 50 * time.Millisecond, Period: 100 * time.Millisecond},
 			Throttling: &sampler.Throttling{Window: time.Minute, Periods: 100, Throttled: uint64(s.n)},
 			Reported:   []reported.Usage{{Source: reported.SourceKubelet, Cores: reportedCores, At: at, Window: 15 * time.Second}},
-			Gap:        &gap.Parts{Used: new(reportedCores), Demand: new(wanted)},
+			Gap:        &sampler.GapParts{Used: new(reportedCores), Demand: new(wanted)},
 		}
 	}
 	off := container(3, "", hostile, 0.1, 0.2)

@@ -26,7 +26,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/apiserver"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey/surveytest"
 )
 
 const nodeCPUs = 8

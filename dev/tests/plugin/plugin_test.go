@@ -14,7 +14,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/terminal"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey/surveytest"
 )
 
 // window is long enough for the 100 periods that an estimate needs.

@@ -20,7 +20,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey/surveytest"
 )
 
 // startPrometheus runs Prometheus with a configuration, and returns its URL. The argument history

@@ -15,7 +15,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/history"
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/terminal"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey/surveytest"
 )
 
 // TestTwoHundredNodes surveys 200 nodes with 100 one-container pods each. Each kubelet's response

@@ -15,9 +15,9 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/victoria"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey/surveytest"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey/surveytest"
 )
 
 // scrape describes one copy of the kubelets' series.

@@ -23,7 +23,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/testport"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
@@ -83,7 +83,7 @@ func serve(t *testing.T, text string) *server {
 	require.NoError(t, os.WriteFile(config, []byte("global: {}\n"), 0o600))
 	out, err := exec.CommandContext(t.Context(), programtest.Server(t, "promtool"), "tsdb", "create-blocks-from", "openmetrics", input, filepath.Join(dir, "data")).CombinedOutput()
 	require.NoError(t, err, string(out))
-	address := testport.Address(t)
+	address := nettest.ReservedAddress(t)
 	s := &server{t: t, url: "http://" + address, Process: program.NewProcess(dir, "prometheus", programtest.Server(t, "prometheus"), nil,
 		"--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+address)}
 	t.Cleanup(func() { _ = s.Kill() })

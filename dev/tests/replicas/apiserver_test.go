@@ -10,12 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // deploy stores a workload and its pods. Like the garbage collector, it deletes the findings of other pods.
-func deploy(api *memoryapi.Server, s *service) {
+func deploy(api *apitest.Server, s *service) {
 	labels := map[string]string{"app": s.name, "pod-template-hash": "abc"}
 	deployment := &appsv1.Deployment{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
@@ -28,7 +28,7 @@ func deploy(api *memoryapi.Server, s *service) {
 	}
 	api.Put(deployment)
 
-	for _, old := range memoryapi.Stored[*corev1.Pod](api, s.name) {
+	for _, old := range apitest.Stored[*corev1.Pod](api, s.name) {
 		api.Remove(old)
 	}
 	for _, p := range s.pods {
@@ -44,7 +44,7 @@ func deploy(api *memoryapi.Server, s *service) {
 		api.Put(object)
 	}
 
-	for _, w := range memoryapi.Stored[*v1alpha1.KernelWhisper](api, s.name) {
+	for _, w := range apitest.Stored[*v1alpha1.KernelWhisper](api, s.name) {
 		if !slices.ContainsFunc(s.pods, func(p *pod) bool { return p.name == w.Spec.PodName }) {
 			api.Remove(w)
 		}

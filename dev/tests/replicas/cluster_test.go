@@ -16,11 +16,11 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 // cluster connects the model to the product.
@@ -31,7 +31,7 @@ type cluster struct {
 	services []*service
 	checked  map[string]int
 
-	api        *memoryapi.Server
+	api        *apitest.Server
 	probes     map[*pod]*probe
 	exporter   *whisper.Engine
 	monitoring *monitoring // nil without Prometheus
@@ -48,7 +48,7 @@ func newCluster(t *testing.T, random *rand.Rand, m *monitoring, replicas ...int)
 		random:     random,
 		now:        firstMidnight.Add(dailyScenes[0].start),
 		checked:    map[string]int{},
-		api:        memoryapi.New(),
+		api:        apitest.NewServer(),
 		probes:     map[*pod]*probe{},
 		exporter:   whisper.NewEngine(whisper.DefaultConfig()),
 		monitoring: m,
@@ -146,7 +146,7 @@ func (c *cluster) readRecords(_ context.Context, of finding.Container, podName s
 }
 
 func (c *cluster) show(s *service) (a answer) {
-	all := summary.All(memoryapi.Stored[*v1alpha1.KernelWhisper](c.api, s.name), memoryapi.Stored[*v1alpha1.WorkloadWhisper](c.api, s.name))
+	all := summary.All(apitest.Stored[*v1alpha1.KernelWhisper](c.api, s.name), apitest.Stored[*v1alpha1.WorkloadWhisper](c.api, s.name))
 	if len(all) == 0 {
 		return a
 	}

@@ -21,14 +21,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 const (
@@ -46,7 +46,7 @@ type cluster struct {
 	route      route
 	annotation string
 	now        time.Time
-	api        *memoryapi.Server
+	api        *apitest.Server
 	pod        *pod
 
 	snapshot   *sampler.Snapshot
@@ -60,7 +60,7 @@ type cluster struct {
 
 func newCluster(t *testing.T, r route, annotation string) *cluster {
 	c := &cluster{
-		t: t, route: r, annotation: annotation, now: start, api: memoryapi.New(),
+		t: t, route: r, annotation: annotation, now: start, api: apitest.NewServer(),
 		engine: whisper.NewEngine(whisper.DefaultConfig()), recorder: record.New(node),
 	}
 	now := func() time.Time { return c.now }
@@ -91,7 +91,7 @@ func (c *cluster) uses(r route) bool { return c.route == r || c.route == togethe
 // deploy stores the Deployment and its pod. Like the garbage collector, it deletes the findings of other pods.
 func (c *cluster) deploy() {
 	labels := map[string]string{"app": "web", "pod-template-hash": "abc"}
-	annotations := map[string]string{sensitive.Annotation: cmp.Or(c.annotation, "false")}
+	annotations := map[string]string{annotation.Annotation: cmp.Or(c.annotation, "false")}
 	spec := corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: "app", Resources: corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("100m")},
 		Limits:   corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(fmt.Sprint(c.pod.limit))},
@@ -107,7 +107,7 @@ func (c *cluster) deploy() {
 		},
 	})
 
-	for _, old := range memoryapi.Stored[*corev1.Pod](c.api, namespace) {
+	for _, old := range apitest.Stored[*corev1.Pod](c.api, namespace) {
 		c.api.Remove(old)
 	}
 	c.api.Put(&corev1.Pod{Spec: spec, Status: corev1.PodStatus{Phase: corev1.PodRunning}, ObjectMeta: metav1.ObjectMeta{
@@ -115,7 +115,7 @@ func (c *cluster) deploy() {
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "web-abc", Controller: new(true)}},
 	}})
 
-	for _, w := range memoryapi.Stored[*v1alpha1.KernelWhisper](c.api, namespace) {
+	for _, w := range apitest.Stored[*v1alpha1.KernelWhisper](c.api, namespace) {
 		if w.Spec.PodName != c.pod.name {
 			c.api.Remove(w)
 		}
@@ -191,11 +191,11 @@ func (c *cluster) readRecords(_ context.Context, of finding.Container, podName s
 }
 
 func (c *cluster) workloadFindings() []*v1alpha1.WorkloadWhisper {
-	return memoryapi.Stored[*v1alpha1.WorkloadWhisper](c.api, namespace)
+	return apitest.Stored[*v1alpha1.WorkloadWhisper](c.api, namespace)
 }
 
 func (c *cluster) summarize(workloads []*v1alpha1.WorkloadWhisper) *summary.Summary {
-	all := summary.All(memoryapi.Stored[*v1alpha1.KernelWhisper](c.api, namespace), workloads)
+	all := summary.All(apitest.Stored[*v1alpha1.KernelWhisper](c.api, namespace), workloads)
 	if len(all) == 0 {
 		return &summary.Summary{}
 	}
@@ -207,10 +207,10 @@ func (c *cluster) summarize(workloads []*v1alpha1.WorkloadWhisper) *summary.Summ
 // row marks an impact that is harm because of the annotation.
 func (c *cluster) row() string {
 	found := c.summarize(c.workloadFindings()).Impact
-	if impact.IsSensitive(found) {
-		return impact.Cell(found) + awaited
+	if harm.IsSensitive(found) {
+		return harm.Cell(found) + awaited
 	}
-	return impact.Cell(found)
+	return harm.Cell(found)
 }
 
 func (c *cluster) result() string {

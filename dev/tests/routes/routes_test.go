@@ -51,7 +51,7 @@ type load struct {
 	restartsEvery time.Duration
 }
 
-type harm struct {
+type kindOfHarm struct {
 	// annotation says which containers are latency-sensitive. The load is in app, beside the idle container logs.
 	annotation string
 
@@ -93,7 +93,7 @@ func streamsResponses(c *sampler.Container) {
 	c.Latency.Requests.HiddenDelaySeconds = *c.Latency.Requests.SlowestThrottledSeconds
 }
 
-func kindsOfHarm() map[string]harm {
+func kindsOfHarm() map[string]kindOfHarm {
 	const (
 		onlyThrottling = "Throttled periods went from 60% to 0%."
 		lossRow        = "drops 180 datagrams/s"
@@ -104,7 +104,7 @@ func kindsOfHarm() map[string]harm {
 		"the counter of drops is absent until its first drop, so it can't prove a loss of 0",
 	}
 
-	all := map[string]harm{
+	all := map[string]kindOfHarm{
 		"delayed requests": {
 			before: load{requestDelay: new(400 * time.Millisecond)},
 			after:  load{requestDelay: new(time.Duration(0))},
@@ -174,14 +174,14 @@ func kindsOfHarm() map[string]harm {
 const awaited = " (awaited)"
 
 // coveredBy returns the twin of a load that is harm, and fires an alert, only if the annotation covers its container.
-func (h harm) coveredBy(annotation string) harm {
+func (h kindOfHarm) coveredBy(annotation string) kindOfHarm {
 	h.annotation = annotation
 	h.want.row += awaited
 	h.gaps = nil
 	return h
 }
 
-func (h harm) answerOn(r route) (want answer, why string) {
+func (h kindOfHarm) answerOn(r route) (want answer, why string) {
 	if g, ok := h.gaps[r]; ok {
 		return g.answer, "This route is listed with a gap: " + g.reason
 	}

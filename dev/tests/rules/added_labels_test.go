@@ -168,7 +168,7 @@ func TestALabelThatIsAddedLaterFailsNoRule(t *testing.T) {
 				s.files = labeled.CopyRules(t, files)
 				s.restart()
 			}
-			s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []harm{requestsDelayed}}, minute)
+			s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
 			s.advance(at)
 		}
 

@@ -44,7 +44,7 @@ func TestEndedRunsLeaveNoSeries(t *testing.T) {
 		}
 		run := int(now / (3 * minute))
 		name := fmt.Sprint("build-", run)
-		s.scrape(replica{kind: []string{"Job", "BuildRun"}[run%2], workload: name, pod: name, harms: []harm{workDelayed}}, minute)
+		s.scrape(replica{kind: []string{"Job", "BuildRun"}[run%2], workload: name, pod: name, harms: []modeledHarm{workDelayed}}, minute)
 		s.advance(now)
 	}
 
@@ -67,7 +67,7 @@ func TestOnlyRecurringKindsKeepTheirRecords(t *testing.T) {
 			s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-2"}, minute)
 			if now < 3*minute {
 				for name, kind := range map[string]string{"nightly": "CronJob", "web": "Deployment", "once": "Job", "build": "BuildRun", "kafka": "PodSet"} {
-					s.scrape(replica{kind: kind, workload: name, pod: name, harms: []harm{workDelayed}}, minute)
+					s.scrape(replica{kind: kind, workload: name, pod: name, harms: []modeledHarm{workDelayed}}, minute)
 				}
 			}
 			s.advance(now)
@@ -93,7 +93,7 @@ func TestNamespaceBudgetAppliesToEveryKind(t *testing.T) {
 		s.set("operator_namespace_throttle_budget", 1, "namespace", "shop", "budget", "off")
 		s.set("operator_workload_throttle_budget", 1, "namespace", "shop", "workload", "strict", "workload_kind", "Job", "budget", "0.01")
 		for name, kind := range map[string]string{"web": "Deployment", "bare": "Pod", "build": "Workflow", "strict": "Job"} {
-			s.scrape(replica{kind: kind, workload: name, pod: name, serves: true, harms: []harm{requestsDelayed, workDelayed, starved}}, minute)
+			s.scrape(replica{kind: kind, workload: name, pod: name, serves: true, harms: []modeledHarm{requestsDelayed, workDelayed, starved}}, minute)
 		}
 		s.advance(now)
 	}

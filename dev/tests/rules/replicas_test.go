@@ -80,7 +80,7 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 		for _, name := range []string{"fixed", "lowered", "unchanged"} {
 			r := replica{kind: "Deployment", workload: name, pod: name, serves: true}
 			if at <= 20*minute {
-				r.harms = []harm{requestsDelayed}
+				r.harms = []modeledHarm{requestsDelayed}
 			}
 			s.scrape(r, minute)
 			if at > 30*minute {

@@ -173,7 +173,7 @@ func TestTheAlertOfAnAnnotatedWorkloadEndsLikeAServers(t *testing.T) {
 			for now := time.Duration(0); now <= 70*minute; now += minute {
 				server := replica{kind: "Deployment", workload: "server", pod: "server", serves: true}
 				if now < fix {
-					server.harms = []harm{requestsDelayed}
+					server.harms = []modeledHarm{requestsDelayed}
 				}
 				s.scrape(server, minute)
 
@@ -206,7 +206,7 @@ func TestTheAlertOfAnAnnotatedWorkloadEndsLikeAServers(t *testing.T) {
 func TestTheAlertStatesTheTypicalDelay(t *testing.T) {
 	for name, c := range map[string]struct {
 		warmUp   time.Duration
-		evidence harm
+		evidence modeledHarm
 		want     string
 	}{
 		"a short warm-up":            {3 * minute, requestsDelayed, "delayed by about 450ms"},
@@ -216,14 +216,14 @@ func TestTheAlertStatesTheTypicalDelay(t *testing.T) {
 	} {
 		var now time.Duration
 		got := playRecommendedRules(t, 18*minute, func(s *simulation) {
-			r := replica{kind: "Deployment", workload: "java", pod: "java", serves: true, harms: []harm{requestsDelayed}}
+			r := replica{kind: "Deployment", workload: "java", pod: "java", serves: true, harms: []modeledHarm{requestsDelayed}}
 			s.scrape(r, minute)
 
-			delays := map[harm]float64{c.evidence: 0.45}
+			delays := map[modeledHarm]float64{c.evidence: 0.45}
 			if now < c.warmUp {
-				delays = map[harm]float64{requestsDelayed: 1.3}
+				delays = map[modeledHarm]float64{requestsDelayed: 1.3}
 			}
-			for _, h := range []harm{requestsDelayed, workDelayed} {
+			for _, h := range []modeledHarm{requestsDelayed, workDelayed} {
 				s.set("requests_harmful_delay_seconds", delays[h], r.labels("workload", r.workload, "workload_kind", r.kind, "evidence", string(h))...)
 			}
 			now += minute

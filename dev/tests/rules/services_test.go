@@ -17,7 +17,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/service"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
 
@@ -52,7 +52,7 @@ func readGuidesRelabelings(t *testing.T) []*relabel.Config {
 type hostCgroup struct {
 	machine, path string
 	serves        bool
-	harms         []harm
+	harms         []modeledHarm
 	unlimited     bool
 	cpus          float64            // of the machine; 0 if unknown
 	gauges        map[string]float64 // further or other values, by metric
@@ -93,7 +93,7 @@ func (s *simulation) scrapeCgroup(c hostCgroup, relabelings []*relabel.Config) {
 }
 
 func TestServicesGetTheRecommendedAlerts(t *testing.T) {
-	delayed := []harm{requestsDelayed}
+	delayed := []modeledHarm{requestsDelayed}
 	container := "/system.slice/docker-0123456789ab" + strings.Repeat("c", 52) + ".scope"
 	podman := "/machine.slice/libpod-ba9876543210" + strings.Repeat("c", 52) + ".scope"
 	isStep := map[string]float64{"cpu_recommended_limit_is_step": 1}
@@ -108,12 +108,12 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		{machine: "web1", path: tunnel, serves: true, harms: delayed},
 		{machine: "web1", path: "/$(reboot).service", serves: true, harms: delayed},
 		{machine: "web1", path: "/apps.slice/apps-a.slice/api.service", serves: true, harms: delayed, unlimited: true},
-		{machine: "web1", path: "/system.slice/starved.service", serves: true, harms: []harm{starved}},
-		{machine: "web1", path: "/system.slice/leak.service", harms: []harm{memoryStalled}},
+		{machine: "web1", path: "/system.slice/starved.service", serves: true, harms: []modeledHarm{starved}},
+		{machine: "web1", path: "/system.slice/leak.service", harms: []modeledHarm{memoryStalled}},
 
 		// Without clients, these are only throttled or wait.
 		{machine: "web1", path: "/apps.slice", harms: delayed},
-		{machine: "web1", path: "/system.slice/backup.service", harms: []harm{requestsDelayed, starved}},
+		{machine: "web1", path: "/system.slice/backup.service", harms: []modeledHarm{requestsDelayed, starved}},
 		{machine: "web2", path: "/system.slice/web.service", serves: true},
 	}
 	relabelings := readGuidesRelabelings(t)
@@ -171,7 +171,7 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 
 func TestDockerContainerWithTheWholeMachine(t *testing.T) {
 	container := hostCgroup{
-		machine: "web1", path: "/docker/" + strings.Repeat("c", 64), serves: true, harms: []harm{requestsDelayed}, cpus: 2,
+		machine: "web1", path: "/docker/" + strings.Repeat("c", 64), serves: true, harms: []modeledHarm{requestsDelayed}, cpus: 2,
 		gauges: map[string]float64{"cpu_limit_cores": 2, "cpu_recommended_limit_cores": 4.2},
 	}
 	relabelings := readGuidesRelabelings(t)
@@ -179,7 +179,7 @@ func TestDockerContainerWithTheWholeMachine(t *testing.T) {
 
 	require.Len(t, s.listFiring(), 1)
 	description := s.listFiring()[0].Annotations.Get("description")
-	assert.True(t, strings.HasSuffix(description, "CPU limit of 2000m. "+service.WholeMachine+"."), description)
+	assert.True(t, strings.HasSuffix(description, "CPU limit of 2000m. "+owner.WholeMachine+"."), description)
 }
 
 func TestGuidesRuleGivesAConsumerTheWarning(t *testing.T) {

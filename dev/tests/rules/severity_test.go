@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -94,11 +94,11 @@ func TestSeverityIsTheSameFromEventsAndPrometheus(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			replicas := []state{replicaUsing(0.45, 0.1)} // This replica keeps the finding active.
-			want := severity.Info
+			want := harm.Info
 			for range 1 + random.IntN(4) {
 				r := randomReplica(random)
 				replicas = append(replicas, r)
-				want = severity.Max(want, severityOfEvent(r))
+				want = harm.MaxSeverity(want, severityOfEvent(r))
 			}
 
 			assert.Equal(t, want, severityInPrometheus(t, replicas), "%+v", replicas)

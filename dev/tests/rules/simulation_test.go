@@ -148,17 +148,17 @@ func (m markerlessAppender) Append(ref storage.SeriesRef, series labels.Labels, 
 	return m.AppenderV2.Append(ref, series, start, at, v, h, fh, options)
 }
 
-// harm is a value of the label evidence.
-type harm string
+// modeledHarm is a value of the label evidence.
+type modeledHarm string
 
 const (
-	requestsDelayed harm = "requests_delayed"
-	workDelayed     harm = "work_delayed"
-	restarted       harm = "restarted"
-	starved         harm = "starved"
-	acceptQueueFull harm = "accept_queue_full"
-	memoryStalled   harm = "memory_stalled"
-	oomKilled       harm = "oom_killed"
+	requestsDelayed modeledHarm = "requests_delayed"
+	workDelayed     modeledHarm = "work_delayed"
+	restarted       modeledHarm = "restarted"
+	starved         modeledHarm = "starved"
+	acceptQueueFull modeledHarm = "accept_queue_full"
+	memoryStalled   modeledHarm = "memory_stalled"
+	oomKilled       modeledHarm = "oom_killed"
 )
 
 // replica is a pod with one container, and what has happened to it since the last scrape.
@@ -166,7 +166,7 @@ type replica struct {
 	kind, workload, pod string
 	container           string // The default is app.
 	serves              bool
-	harms               []harm
+	harms               []modeledHarm
 }
 
 // labels returns the labels of the container, followed by more labels. Each pod is on another node.
@@ -176,7 +176,7 @@ func (r replica) labels(more ...string) []string {
 
 // scrape adds the series of a replica to the next scrape.
 func (s *simulation) scrape(r replica, interval time.Duration) {
-	has := map[harm]float64{}
+	has := map[modeledHarm]float64{}
 	for _, h := range r.harms {
 		has[h] = 1
 	}
@@ -202,7 +202,7 @@ func (s *simulation) scrape(r replica, interval time.Duration) {
 	}
 
 	s.set("requests_is_server", 1, r.labels()...)
-	for h, seconds := range map[harm]float64{requestsDelayed: 0.15, workDelayed: 0.05} {
+	for h, seconds := range map[modeledHarm]float64{requestsDelayed: 0.15, workDelayed: 0.05} {
 		s.set("requests_harmful_delay_seconds", seconds*has[h], r.labels("workload", r.workload, "workload_kind", r.kind, "evidence", string(h))...)
 	}
 

@@ -36,7 +36,7 @@ func TestThePluginOmitsAStartThatHasNewerEvidence(t *testing.T) {
 				r.pod = name + "-old"
 			}
 			if at >= c.harmedFrom && at <= c.harmedFrom+4*minute {
-				r.harms = []harm{requestsDelayed}
+				r.harms = []modeledHarm{requestsDelayed}
 			}
 
 			s.scrape(r, minute)

@@ -9,8 +9,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/shortage"
-	"github.com/kernel-gossip/kernel-gossip/rules"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // comparisons returns, for each metric in an expression, the constant that the metric is compared
@@ -58,34 +57,34 @@ func TestAlertsCompareWithTheThresholds(t *testing.T) {
 	const container = "container:kernel_gossip_cpu_"
 	network := func(what string) map[string]float64 {
 		what = "container:kernel_gossip_network_" + what
-		return map[string]float64{what + ":ratio_rate5m": rules.NetworkRatio, what + ":rate5m": rules.NetworkEvents}
+		return map[string]float64{what + ":ratio_rate5m": limit.NetworkRatio, what + ":rate5m": limit.NetworkEvents}
 	}
 	want := map[string]map[string]float64{
 		"KernelGossipCPUThrottled": {
-			container + "throttled_periods:ratio_rate5m": rules.ThrottledRatio,
-			container + "periods:rate5m":                 rules.ActivePeriods,
+			container + "throttled_periods:ratio_rate5m": limit.ThrottledRatio,
+			container + "periods:rate5m":                 limit.ActivePeriods,
 		},
 		"KernelGossipCPUThrottledNeedlessly": {
-			container + "throttled_periods:ratio_rate1h": rules.ThrottledRatio,
-			container + "throttled_periods:ratio_rate5m": rules.ThrottledRatio,
-			container + "throttled_idle:ratio_rate1h":    rules.NeedlessRatio,
-			container + "periods:rate1h":                 rules.ActivePeriods,
+			container + "throttled_periods:ratio_rate1h": limit.ThrottledRatio,
+			container + "throttled_periods:ratio_rate5m": limit.ThrottledRatio,
+			container + "throttled_idle:ratio_rate1h":    limit.NeedlessRatio,
+			container + "periods:rate1h":                 limit.ActivePeriods,
 		},
 		"KernelGossipMetricsLie": {
-			container + "throttled_periods:ratio_rate5m": rules.ThrottledRatio,
-			container + "reported:ratio_limit_avg5m":     rules.ReportedRatio,
-			container + "periods:rate5m":                 rules.ActivePeriods,
+			container + "throttled_periods:ratio_rate5m": limit.ThrottledRatio,
+			container + "reported:ratio_limit_avg5m":     limit.ReportedRatio,
+			container + "periods:rate5m":                 limit.ActivePeriods,
 		},
 		"KernelGossipCPUStarved": {
-			container + "runqueue_wait:ratio_rate5m":     rules.StarvedRatio,
-			container + "runqueue_wait_seconds:rate5m":   rules.StarvedThreads,
-			container + "throttled_periods:ratio_rate5m": rules.ThrottledRatio,
-			container + "wait_by:ratio_rate5m":           rules.WaitByRatio,
+			container + "runqueue_wait:ratio_rate5m":     limit.StarvedRatio,
+			container + "runqueue_wait_seconds:rate5m":   limit.StarvedThreads,
+			container + "throttled_periods:ratio_rate5m": limit.ThrottledRatio,
+			container + "wait_by:ratio_rate5m":           limit.WaitByRatio,
 		},
 		"KernelGossipMemoryStalled": {
-			"container:kernel_gossip_memory_stalled:ratio_rate5m": rules.StalledRatio,
-			"kernel_gossip_memory_working_set_bytes":              shortage.FullRatio,
-			"kernel_gossip_memory_usage_bytes":                    shortage.FullRatio,
+			"container:kernel_gossip_memory_stalled:ratio_rate5m": limit.StalledRatio,
+			"kernel_gossip_memory_working_set_bytes":              evidence.MemoryFullRatio,
+			"kernel_gossip_memory_usage_bytes":                    evidence.MemoryFullRatio,
 			"kernel_gossip_memory_reclaim_stall_seconds_sum":      0.5, // direct reclaim is the majority
 			"kernel_gossip_memory_refaults_total":                 evidence.FewRefaultsPerSecond,
 		},
@@ -95,18 +94,18 @@ func TestAlertsCompareWithTheThresholds(t *testing.T) {
 		"KernelGossipConnectionsRefused": network("refused"),
 		"KernelGossipPacketsDropped":     network("drops"),
 		"KernelGossipSecurityEvent":      {"container:kernel_gossip_security_events:increase10m": 0},
-		"KernelGossipMapFull":            {"kernel_gossip_exporter_map_entries": rules.MapFullRatio},
+		"KernelGossipMapFull":            {"kernel_gossip_exporter_map_entries": limit.MapFullRatio},
 	}
 	short := map[string]string{"1h": "5m", "6h": "30m", "1d": "2h", "3d": "6h"}
-	for window, factor := range rules.BurnRates() {
+	for window, factor := range limit.BurnRates() {
 		want["KernelGossipMetricsLieBurn/"+window] = map[string]float64{
-			container + "throttled_periods:ratio_rate" + window:        factor * rules.BurnBudget,
-			container + "throttled_periods:ratio_rate" + short[window]: factor * rules.BurnBudget,
-			container + "reported:ratio_limit_avg" + window:            rules.ReportedRatio,
-			container + "periods:rate" + window:                        rules.ActivePeriods,
+			container + "throttled_periods:ratio_rate" + window:        factor * limit.BurnBudget,
+			container + "throttled_periods:ratio_rate" + short[window]: factor * limit.BurnBudget,
+			container + "reported:ratio_limit_avg" + window:            limit.ReportedRatio,
+			container + "periods:rate" + window:                        limit.ActivePeriods,
 		}
 		if window == "1h" || window == "6h" {
-			want["KernelGossipMetricsLieBurn/"+window][container+"throttled_idle:ratio_rate1h"] = rules.NeedlessRatio
+			want["KernelGossipMetricsLieBurn/"+window][container+"throttled_idle:ratio_rate1h"] = limit.NeedlessRatio
 		}
 	}
 	for _, rule := range rulesIn(t, ruleFiles(t)) {
@@ -119,9 +118,9 @@ func TestAlertsCompareWithTheThresholds(t *testing.T) {
 			delete(want, name)
 		}
 		if rule.Record == "container:kernel_gossip_cpu_reported_cores:avg5m" {
-			assert.Equal(t, map[string]float64{"kernel_gossip_cpu_reported_age_seconds": rules.ReportedAge}, comparisons(t, rule.Expr))
+			assert.Equal(t, map[string]float64{"kernel_gossip_cpu_reported_age_seconds": limit.ReportedAge}, comparisons(t, rule.Expr))
 		}
 	}
 	assert.Empty(t, want, "expected alerts that no rule defines")
-	assert.InDelta(t, event.NeedlessPercent, 100*rules.NeedlessRatio, 0, "findings use the same threshold")
+	assert.InDelta(t, event.NeedlessPercent, 100*limit.NeedlessRatio, 0, "findings use the same threshold")
 }

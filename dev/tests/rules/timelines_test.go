@@ -30,27 +30,27 @@ const (
 // warning is an alert of the set "workload", as the chart's values configure it.
 type warning struct {
 	name     string
-	harms    []harm
+	harms    []modeledHarm
 	minutes  int
 	severity string
 }
 
 func defaultWarnings() []warning {
 	return []warning{
-		{"KernelGossipCPULimitHarmful", []harm{requestsDelayed, workDelayed, restarted}, 15, "warning"},
-		{"KernelGossipWaitingForCPU", []harm{starved}, 15, "warning"},
-		{"KernelGossipDroppingConnections", []harm{acceptQueueFull}, 10, "warning"},
-		{"KernelGossipShortOfMemory", []harm{memoryStalled, oomKilled}, 5, "warning"},
+		{"KernelGossipCPULimitHarmful", []modeledHarm{requestsDelayed, workDelayed, restarted}, 15, "warning"},
+		{"KernelGossipWaitingForCPU", []modeledHarm{starved}, 15, "warning"},
+		{"KernelGossipDroppingConnections", []modeledHarm{acceptQueueFull}, 10, "warning"},
+		{"KernelGossipShortOfMemory", []modeledHarm{memoryStalled, oomKilled}, 5, "warning"},
 	}
 }
 
 // problem does harm for the first minutes of each period, until it is fixed.
 type problem struct {
-	harm                       harm
+	harm                       modeledHarm
 	start, fix, period, length int
 }
 
-func generateProblem(random *rand.Rand, h harm) problem {
+func generateProblem(random *rand.Rand, h modeledHarm) problem {
 	p := problem{harm: h, start: 5 + random.IntN(25), period: 10 + random.IntN(21)}
 	p.fix = p.start + pick(random, 1+random.IntN(20), 50+random.IntN(50), 100)
 	p.length = pick(random, p.period, p.period/3+1+random.IntN(p.period/2))
@@ -167,7 +167,7 @@ func (b biography) check(t *testing.T, w warning, fired []int) {
 func exposeHealthyChurn(s *simulation, now, interval, nodeLife time.Duration) {
 	agent := replica{kind: "DaemonSet", workload: "agent", pod: fmt.Sprint("agent-", int(now/nodeLife)), serves: true}
 	if now%nodeLife < 2*minute {
-		agent.harms = []harm{starved, acceptQueueFull, memoryStalled}
+		agent.harms = []modeledHarm{starved, acceptQueueFull, memoryStalled}
 	}
 	s.scrape(agent, interval)
 	s.set("exporter_build_info", 1, "instance", agent.pod)
@@ -175,7 +175,7 @@ func exposeHealthyChurn(s *simulation, now, interval, nodeLife time.Duration) {
 
 	for _, kind := range []string{"Job", "Pod", "BuildRun"} {
 		name := fmt.Sprint(kind, "-", int(now/(40*minute)))
-		s.scrape(replica{kind: kind, workload: name, pod: name, harms: []harm{starved}}, interval)
+		s.scrape(replica{kind: kind, workload: name, pod: name, harms: []modeledHarm{starved}}, interval)
 	}
 }
 
@@ -283,7 +283,7 @@ func TestAnEndedWarningNeedsNewMinutes(t *testing.T) {
 		for name, minutes := range map[string]int{"brief": 1, "slow-start": 6, "lasting": 20} {
 			r := replica{kind: "Deployment", workload: name, pod: name, serves: true}
 			if at < 40 || (at >= 76 && at < 76+minutes) {
-				r.harms = []harm{requestsDelayed}
+				r.harms = []modeledHarm{requestsDelayed}
 			}
 			s.scrape(r, minute)
 		}

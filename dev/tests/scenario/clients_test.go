@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 // startClient loads groups from the node until the test ends.
@@ -87,7 +87,7 @@ func (r responses) gainOver(later responses) (seconds float64, isKnown bool) {
 }
 
 func (r responses) String() string {
-	text := fmt.Sprintf("median %s, slowest 1%% %s", impact.FormatSeconds(r.median()), impact.FormatSeconds(r.slowest()))
+	text := fmt.Sprintf("median %s, slowest 1%% %s", harm.FormatSeconds(r.median()), harm.FormatSeconds(r.slowest()))
 	if r.failed > 0 {
 		text += fmt.Sprintf(", %d of %d failed", r.failed, len(r.seconds))
 	}

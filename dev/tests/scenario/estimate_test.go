@@ -21,7 +21,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/survey"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
 )
 
 // withoutInstallation is the name of a scenario that runs alone and first, because it needs a

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -156,7 +156,7 @@ func (r trial) publishFixes(t *testing.T, all appliedFixes) {
 
 		var gain, need, size, throttled string
 		if f.gainSeconds > 0 {
-			gain = impact.FormatSeconds(f.gainSeconds)
+			gain = harm.FormatSeconds(f.gainSeconds)
 		}
 		if times, isKnown := f.size(); isKnown {
 			need = limit.Format(f.trace.neededCores())
@@ -197,7 +197,7 @@ func TestLowerBoundsAreReadable(t *testing.T) {
 		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08, LowerBound: true, QueueSeconds: 4},
 		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08},
 	} {
-		cell := impact.Cell(&listed)
+		cell := harm.Cell(&listed)
 		seconds, isBound := parseLowerBound(t, cell)
 
 		assert.Equal(t, listed.LowerBound, isBound, cell)

@@ -17,7 +17,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -240,13 +240,13 @@ func (e *env) describeDelayOfPHP(t *testing.T, recorder *tapeRecorder) string {
 	require.Len(t, slowest, 3, "a server never responded: %s", line)
 
 	for name, seconds := range slowest {
-		recorder.updateRow(e.Namespace, name, func(w *recorded.Workload) { w.ClientSaw = "slowest 1% " + impact.FormatSeconds(seconds) })
+		recorder.updateRow(e.Namespace, name, func(w *recorded.Workload) { w.ClientSaw = "slowest 1% " + harm.FormatSeconds(seconds) })
 	}
 	gain := slowest["throttled-php"] - slowest["unlimited-php"]
 	recorder.updateRow(e.Namespace, "throttled-php", func(w *recorded.Workload) { w.GainSeconds = gain })
 
 	stated := e.alertedDelay(t, "throttled-php")
-	return fmt.Sprintf("The alert gave PHP-FPM's delay as %s, and its client gained %s.\n", impact.FormatSeconds(stated), impact.FormatSeconds(gain))
+	return fmt.Sprintf("The alert gave PHP-FPM's delay as %s, and its client gained %s.\n", harm.FormatSeconds(stated), harm.FormatSeconds(gain))
 }
 
 // checkThreadsWaited checks that the parallel workloads waited long enough to need their exception.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/throttled"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -40,7 +40,7 @@ func (e *env) findVictims(t *testing.T, name string) (warned []string) {
 	r.endObservation(t, 1, minutes, g)
 
 	for _, w := range g.whispers(t) {
-		if w.Status.Phase == v1alpha1.Active && w.Spec.Severity != severity.Info {
+		if w.Status.Phase == v1alpha1.Active && w.Spec.Severity != harm.Info {
 			warned = append(warned, strings.TrimPrefix(w.Spec.Workload, "deployment/"))
 		}
 	}

@@ -15,8 +15,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/throttled"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
 )
 
 const (

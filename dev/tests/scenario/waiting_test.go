@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
@@ -47,18 +47,18 @@ func testCulprits(t *testing.T, e *env) {
 	for _, c := range []struct {
 		name, threads string
 		compete       func(*testing.T)
-		group         waiting.Group
+		group         cause.Competitor
 		culprit       string
 	}{
-		{"beside-many", "1", func(t *testing.T) { e.runDeployment(t, "small", 8, unlimited("50m", always, "-threads=1")) }, waiting.Pods, ""},
-		{"beside-one", "1", func(t *testing.T) { e.runDeployment(t, "large", 1, unlimited("500m", always, "-threads=4")) }, waiting.Pods, "waiting/large-"},
+		{"beside-many", "1", func(t *testing.T) { e.runDeployment(t, "small", 8, unlimited("50m", always, "-threads=1")) }, cause.OtherPods, ""},
+		{"beside-one", "1", func(t *testing.T) { e.runDeployment(t, "large", 1, unlimited("500m", always, "-threads=4")) }, cause.OtherPods, "waiting/large-"},
 		{"beside-a-service", "1", func(t *testing.T) {
 			service := exec.CommandContext(t.Context(), filepath.Join(programs, "load"), always, "-threads=6")
 			service.Env = []string{"GOMAXPROCS=" + manyThreads}
 			require.NoError(t, service.Start())
 			t.Cleanup(func() { _ = service.Wait() }) // The end of the test's context kills it.
-		}, waiting.System, ""},
-		{"alone", "4", func(*testing.T) {}, waiting.Own, ""},
+		}, cause.SystemServices, ""},
+		{"alone", "4", func(*testing.T) {}, cause.OwnThreads, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			e.runDeployment(t, c.name, 1, unlimited("50m", "-busy=1s", "-idle=500ms", "-threads="+c.threads))

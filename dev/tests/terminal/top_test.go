@@ -17,7 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
-	"github.com/kernel-gossip/kernel-gossip/exporter/rank"
+	"github.com/kernel-gossip/kernel-gossip/exporter/view"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -26,14 +26,14 @@ const patience = 30 * time.Second
 // node serves an exporter's ranking of many containers. One of the containers is harmed.
 func node(t *testing.T, asked *atomic.Int64) *httptest.Server {
 	t.Helper()
-	ranking := rank.Ranking{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Missing: []rank.Unmeasured{}}
-	ranking.Containers = append(ranking.Containers, rank.Row{
+	ranking := view.Ranking{At: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Missing: []view.Unmeasured{}}
+	ranking.Containers = append(ranking.Containers, view.Row{
 		Namespace: "shop", Pod: "cart-1", Container: "app", ReportedShare: new(0.48), ThrottleRatio: new(0.92), Reported: new(0.24), Gap: new(0.96), Lie: 0.5, WindowSeconds: 60,
 		Needless: new(0.94), TakenBy: "ci/build-1/make",
 		Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.129},
 	})
 	for i := range 40 {
-		ranking.Containers = append(ranking.Containers, rank.Row{Namespace: "shop", Pod: fmt.Sprintf("calm-%02d", i), Container: "app", Gap: new(0.0), Reported: new(0.01)})
+		ranking.Containers = append(ranking.Containers, view.Row{Namespace: "shop", Pod: fmt.Sprintf("calm-%02d", i), Container: "app", Gap: new(0.0), Reported: new(0.01)})
 	}
 	ranking.Total = len(ranking.Containers)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
-	"github.com/kernel-gossip/kernel-gossip/internal/waiting"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
@@ -32,7 +32,7 @@ func (c *container) weigh(t *testing.T, millicores int) {
 // The answer must show the group that caused the waiting, and a culprit only if there is just one.
 func TestGroups(t *testing.T) {
 	if !*groups {
-		t.Skip("measures only with -groups; TestRecordedGroups in operator/explain replays a recording")
+		t.Skip("measures only with -groups; TestRecordedGroups in operator/enrich replays a recording")
 	}
 	const mostNeighbors = 10
 	cases := []struct {
@@ -43,12 +43,12 @@ func TestGroups(t *testing.T) {
 		service    bool
 		group      string
 	}{
-		{name: "many small neighbors", does: "serve:20", request: 10, neighbor: "serve:6", neighbors: mostNeighbors, group: string(waiting.Pods)},
-		{name: "many neighbors with short turns", does: "serve:20", request: 10, neighbor: "tick:300", neighbors: mostNeighbors, group: string(waiting.Pods)},
-		{name: "one large neighbor", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, group: string(waiting.Pods)},
-		{name: "no request", does: "serve:20", neighbor: "loop", neighbors: 1, group: string(waiting.Pods)},
-		{name: "a system service", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, service: true, group: string(waiting.System)},
-		{name: "four threads", does: "spin:4", request: 100, group: string(waiting.Own)},
+		{name: "many small neighbors", does: "serve:20", request: 10, neighbor: "serve:6", neighbors: mostNeighbors, group: string(cause.OtherPods)},
+		{name: "many neighbors with short turns", does: "serve:20", request: 10, neighbor: "tick:300", neighbors: mostNeighbors, group: string(cause.OtherPods)},
+		{name: "one large neighbor", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, group: string(cause.OtherPods)},
+		{name: "no request", does: "serve:20", neighbor: "loop", neighbors: 1, group: string(cause.OtherPods)},
+		{name: "a system service", does: "serve:20", request: 100, neighbor: "loop", neighbors: 1, service: true, group: string(cause.SystemServices)},
+		{name: "four threads", does: "spin:4", request: 100, group: string(cause.OwnThreads)},
 	}
 	n := names{}
 	for number := range len(cases) * rounds * (mostNeighbors + 1) {

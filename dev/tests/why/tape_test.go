@@ -15,7 +15,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
-const recordings = "../../../operator/explain/testdata/"
+const recordings = "../../../operator/enrich/testdata/"
 
 var recordRounds = flag.Bool("record", false, "write every round of TestSpikes and TestGroups to "+recordings)
 
@@ -27,7 +27,7 @@ type recordedRound struct {
 	Samples              []sampler.Snapshot
 }
 
-// tape collects the rounds that the tests of operator/explain replay.
+// tape collects the rounds that the tests of operator/enrich replay.
 type tape struct {
 	mu      sync.Mutex
 	samples []sampler.Snapshot

@@ -43,7 +43,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
-	"github.com/kernel-gossip/kernel-gossip/operator/explain"
+	"github.com/kernel-gossip/kernel-gossip/operator/enrich"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
 
@@ -200,12 +200,12 @@ func newNode(t *testing.T, n names) *node {
 		_ = running.Wait()
 		assert.NoError(t, errors.Join(tracer.Close(), tree.Close()))
 	})
-	exporters, err := explain.HTTP{URL: exporter.URL}.Open()
+	exporters, err := enrich.HTTP{URL: exporter.URL}.Open()
 	require.NoError(t, err)
 	everything := func(http.ResponseWriter, *http.Request) func(context.Context, string) (bool, error) {
 		return func(context.Context, string) (bool, error) { return true, nil }
 	}
-	result.operator = explain.Why{Exporters: exporters, Visible: everything, Now: time.Now}
+	result.operator = enrich.Why{Exporters: exporters, Visible: everything, Now: time.Now}
 	return result
 }
 
@@ -336,7 +336,7 @@ func (n *node) spike(k kind, number int) why.Answer {
 // cause first.
 func TestSpikes(t *testing.T) {
 	if *spikes == 0 {
-		t.Skip("measures only with -spikes=N; TestRecordedSpikes in operator/explain replays a recording")
+		t.Skip("measures only with -spikes=N; TestRecordedSpikes in operator/enrich replays a recording")
 	}
 	all := kinds()
 	n := names{}

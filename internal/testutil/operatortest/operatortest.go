@@ -17,14 +17,14 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/sensitive"
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
+	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/controller"
+	"github.com/kernel-gossip/kernel-gossip/operator/enrich"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
 	poll "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
-	"github.com/kernel-gossip/kernel-gossip/operator/restart"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
@@ -41,7 +41,7 @@ type Operator struct {
 	prometheus.Gatherer
 
 	t           *testing.T
-	api         *memoryapi.Server
+	api         *apitest.Server
 	store       *store.Kubernetes
 	metrics     *store.Metrics
 	annotations *controller.BatchFilter
@@ -50,7 +50,7 @@ type Operator struct {
 }
 
 // Start returns an operator that runs until the test ends.
-func Start(t *testing.T, api *memoryapi.Server, options Options) *Operator {
+func Start(t *testing.T, api *apitest.Server, options Options) *Operator {
 	now := options.Now
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	registry := prometheus.NewRegistry()
@@ -66,7 +66,7 @@ func Start(t *testing.T, api *memoryapi.Server, options Options) *Operator {
 	o.store.UseBudgets(o.annotations.IsOff)
 	o.store.UseLatencySensitivity(o.annotations.IsLatencySensitive)
 
-	restarts := restart.New(o.annotations, nil, now, registry, log)
+	restarts := enrich.NewRestarts(o.annotations, nil, now, registry, log)
 	o.intake = intake.New(restarts, intake.Options{Workloads: o.store, Now: now, Logger: log}).Handler()
 
 	if options.Prometheus != nil {
@@ -121,12 +121,12 @@ func (o *Operator) Reconcile(c finding.Container) time.Duration {
 
 // ExportAnnotations adds the Deployments' annotations about latency to the metrics. The controller does that every five minutes.
 func (o *Operator) ExportAnnotations() {
-	named := sensitive.GaugesOf(o.metrics).OfWorkloads
+	named := annotation.GaugesOf(o.metrics).OfWorkloads
 	named.Reset()
 	o.metrics.SensitiveWorkloads.Reset()
 
-	for _, d := range memoryapi.Stored[*appsv1.Deployment](o.api, "") {
-		value := sensitive.In(d.Annotations)
+	for _, d := range apitest.Stored[*appsv1.Deployment](o.api, "") {
+		value := annotation.SensitivityIn(d.Annotations)
 		for _, container := range value.Names {
 			named.WithLabelValues(d.Namespace, d.Name, d.Kind, container).Set(1)
 		}

@@ -7,16 +7,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/memoryapi"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 // operator runs without Prometheus.
 type operator struct {
 	*operatortest.Operator
-	api *memoryapi.Server
+	api *apitest.Server
 }
 
 func startOperator(t *testing.T, owners Owners) *operator {
@@ -24,8 +24,8 @@ func startOperator(t *testing.T, owners Owners) *operator {
 	return &operator{operatortest.Start(t, api, operatortest.Options{Now: time.Now}), api}
 }
 
-func newAPIServer(owners Owners) *memoryapi.Server {
-	api := memoryapi.New()
+func newAPIServer(owners Owners) *apitest.Server {
+	api := apitest.NewServer()
 	for _, d := range owners.Deployments {
 		d.TypeMeta = metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"}
 		api.Put(&d)

@@ -13,9 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -117,25 +116,25 @@ func (a *answer) describeNeed() string {
 
 func (a *answer) describeClient() string {
 	if a.GainSeconds > 0 {
-		return a.ClientSaw + "; gained " + impact.FormatSeconds(a.GainSeconds)
+		return a.ClientSaw + "; gained " + harm.FormatSeconds(a.GainSeconds)
 	}
 	return cmp.Or(a.ClientSaw, Absent)
 }
 
 func (a *answer) describeMisfits() string {
-	var harm v1alpha1.Impact
+	var found v1alpha1.Impact
 	if a.row != nil && a.row.Impact != nil {
-		harm = *a.row.Impact
+		found = *a.row.Impact
 	}
 
 	isHealthy := a.HarmedBy == ""
-	isAboveInfo := a.severity() == severity.Warning || a.severity() == severity.Critical
-	isFound := impact.Continues(&harm)
+	isAboveInfo := a.severity() == harm.Warning || a.severity() == harm.Critical
+	isFound := harm.Continues(&found)
 	if a.HarmedBy != ByLimit {
 		isFound = isAboveInfo
 	}
 
-	stated := statedSeconds(harm)
+	stated := statedSeconds(found)
 	hasBothDelays := stated > 0 && a.GainSeconds > 0
 
 	var misfits []string
@@ -147,7 +146,7 @@ func (a *answer) describeMisfits() string {
 		{"false harm", isHealthy && a.harmedSamples > 0},
 		{"too severe", isHealthy && isAboveInfo},
 		{"delay too long", hasBothDelays && stated > maxDelayError*a.GainSeconds},
-		{"delay too short", hasBothDelays && !harm.LowerBound && maxDelayError*stated < a.GainSeconds},
+		{"delay too short", hasBothDelays && !found.LowerBound && maxDelayError*stated < a.GainSeconds},
 		{"limit too high", a.IsTooHigh(a.limitCores())},
 	} {
 		if m.applies {

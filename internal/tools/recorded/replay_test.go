@@ -6,9 +6,9 @@ import (
 	"testing/synctest"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
-	"github.com/kernel-gossip/kernel-gossip/internal/severity"
-	"github.com/kernel-gossip/kernel-gossip/internal/summary"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 // answer is what both programs have said about a workload.
@@ -70,7 +70,7 @@ func noteRows(answers []*answer, list []*summary.Summary) {
 
 			a.row = s
 			for _, p := range s.Problems {
-				worst = severity.Max(worst, p.Severity)
+				worst = harm.MaxSeverity(worst, p.Severity)
 			}
 		}
 

@@ -19,8 +19,8 @@ import (
 
 const scrapeEvery = 15 * time.Second
 
-// exporter is a running exporter whose tracepoints can be switched off and on.
-type exporter struct {
+// exporterProcess is a running exporter whose tracepoints can be switched off and on.
+type exporterProcess struct {
 	*program.Program
 	control net.Conn
 	replies *bufio.Reader
@@ -28,7 +28,7 @@ type exporter struct {
 
 // startExporter runs a variant as an exporter, in a cgroup that has the same CPU weight as the
 // servers.
-func (b *testbed) startExporter(ctx context.Context, v variant) (*exporter, error) {
+func (b *testbed) startExporter(ctx context.Context, v variant) (*exporterProcess, error) {
 	socket := filepath.Join(b.bundle, "switch")
 	listener, err := net.Listen("unix", socket)
 	if err != nil {
@@ -48,17 +48,17 @@ func (b *testbed) startExporter(ctx context.Context, v variant) (*exporter, erro
 		p.Stop()
 		return nil, err
 	}
-	return &exporter{p, control, bufio.NewReader(control)}, nil
+	return &exporterProcess{p, control, bufio.NewReader(control)}, nil
 }
 
-func (e *exporter) stop() {
+func (e *exporterProcess) stop() {
 	e.Stop()
 	_ = e.control.Close()
 }
 
 // switchTo attaches or detaches the exporter's programs, and returns the hooks that the exporter uses
 // at the moment.
-func (e *exporter) switchTo(on bool) ([]string, error) {
+func (e *exporterProcess) switchTo(on bool) ([]string, error) {
 	if _, err := fmt.Fprintln(e.control, on); err != nil {
 		return nil, fmt.Errorf("switching the exporter's programs: %w", err)
 	}
@@ -74,7 +74,7 @@ func (e *exporter) switchTo(on bool) ([]string, error) {
 }
 
 // currentHooks returns the hooks that the exporter uses, and leaves its programs attached.
-func (e *exporter) currentHooks() ([]string, error) {
+func (e *exporterProcess) currentHooks() ([]string, error) {
 	if _, err := e.switchTo(false); err != nil { // Only a switch reveals new hooks.
 		return nil, err
 	}
@@ -82,7 +82,7 @@ func (e *exporter) currentHooks() ([]string, error) {
 }
 
 // attachedProbes returns the sorted names of the probes that the exporter reports as attached.
-func (e *exporter) attachedProbes(ctx context.Context) ([]string, error) {
+func (e *exporterProcess) attachedProbes(ctx context.Context) ([]string, error) {
 	metrics, err := program.Scrape(ctx, e.URL+"/metrics")
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (e *exporter) attachedProbes(ctx context.Context) ([]string, error) {
 }
 
 // scrape reads the exporter's metrics, as Prometheus would.
-func (e *exporter) scrape(ctx context.Context) error {
+func (e *exporterProcess) scrape(ctx context.Context) error {
 	_, err := program.Get(ctx, e.URL+"/metrics")
 	return err
 }

@@ -64,7 +64,7 @@ func (b *testbed) measure(ctx context.Context, t trial) (r result, err error) {
 
 // addRounds measures without a pause. The exporter then sees only half of the load, so its budget allows
 // too much tracing. For a server with few requests, it never pauses at all.
-func (r *result) addRounds(ctx context.Context, e *exporter, l *load, v variant, end time.Time) error {
+func (r *result) addRounds(ctx context.Context, e *exporterProcess, l *load, v variant, end time.Time) error {
 	for time.Now().Before(end) {
 		if err := errors.Join(r.addRound(e, l, v), ctx.Err()); err != nil {
 			return err
@@ -75,7 +75,7 @@ func (r *result) addRounds(ctx context.Context, e *exporter, l *load, v variant,
 
 // addRoundsInGaps measures only while no requests are traced. The exporter's budget then sees the full
 // load, so this function also finds the real share of traced time.
-func (r *result) addRoundsInGaps(ctx context.Context, e *exporter, l *load, v variant, end time.Time) error {
+func (r *result) addRoundsInGaps(ctx context.Context, e *exporterProcess, l *load, v variant, end time.Time) error {
 	var traced time.Duration
 	began := time.Now()
 
@@ -115,7 +115,7 @@ func repeat(ctx context.Context, interval time.Duration, end time.Time, do func(
 
 // addRound takes pairs of samples with and without the exporter's programs. The order in a pair is
 // random. With a fixed order, the delayed effects of a switch would always hit the same kind of sample.
-func (r *result) addRound(e *exporter, l *load, v variant) error {
+func (r *result) addRound(e *exporterProcess, l *load, v variant) error {
 	before := *r
 	var with, without throughput
 	for began := time.Now(); time.Since(began) < roundLength; {

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 // The expected values come from statistical tables.

@@ -20,7 +20,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/shape"
-	"github.com/kernel-gossip/kernel-gossip/operator/markdown"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/demo/sample"
-	"github.com/kernel-gossip/kernel-gossip/internal/impact"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -19,7 +19,7 @@ import (
 func (t *trial) fixSample(ctx context.Context) error {
 	t.say("\nWaiting for the finding about the sample, which takes a minute or two.")
 	found, err := t.awaitFinding(ctx, "finding with delayed requests", func(w *v1alpha1.WorkloadWhisper) bool {
-		return impact.TypeOf(w.Status.Impact) == v1alpha1.ImpactDelayedRequests && recommendedLimit(w) != ""
+		return harm.TypeOf(w.Status.Impact) == v1alpha1.ImpactDelayedRequests && recommendedLimit(w) != ""
 	})
 	if err != nil {
 		return err
@@ -28,7 +28,7 @@ func (t *trial) fixSample(ctx context.Context) error {
 	if usage := found.Spec.Evidence.CPUUsageCores; usage != nil {
 		t.say("  The server uses " + limit.Format(*usage) + " of its CPU limit of " + limit.Format(sample.LimitCores) + ".")
 	}
-	t.say("  " + impact.Describe(found.Status.Impact) + ".")
+	t.say("  " + harm.Describe(found.Status.Impact) + ".")
 	t.say("  The recommended CPU limit is " + recommendedLimit(found) + ".")
 
 	command := []string{"set", "resources", sampleDeployment, "-n", sample.Namespace, "-c", sampleContainer, "--limits=cpu=" + recommendedLimit(found)}
@@ -63,7 +63,7 @@ func describeResult(w *v1alpha1.WorkloadWhisper) string {
 		before := change.Before.SlowestRequestsSeconds
 		after := change.After.SlowestRequestsSeconds
 		if before != nil && after != nil {
-			return fmt.Sprintf("The slowest 1%% of requests went from %s to %s.", impact.FormatSeconds(*before), impact.FormatSeconds(*after))
+			return fmt.Sprintf("The slowest 1%% of requests went from %s to %s.", harm.FormatSeconds(*before), harm.FormatSeconds(*after))
 		}
 	}
 	return ""

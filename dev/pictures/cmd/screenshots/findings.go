@@ -16,17 +16,17 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/page"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/view"
 )
 
 // findingsPage takes a screenshot of the operator's page with the example findings. It serves only the
 // page, because an operator without their cluster would remove the findings' commands.
 func findingsPage(ctx context.Context) ([]byte, error) {
 	allowAll := func(context.Context, string) (bool, error) { return true, nil }
-	handler, err := page.New(ctx, page.Config{
+	handler, err := view.NewPage(ctx, view.PageConfig{
 		Findings:   decodeFindings,
-		Visible:    func(http.ResponseWriter, *http.Request) page.Visible { return allowAll },
+		Visible:    func(http.ResponseWriter, *http.Request) view.Visible { return allowAll },
 		Cluster:    true,
 		GrafanaURL: "http://grafana.example",
 		Log:        slog.Default(),
@@ -37,7 +37,7 @@ func findingsPage(ctx context.Context) ([]byte, error) {
 
 	server := httptest.NewServer(handler)
 	defer server.Close()
-	return shoot(ctx, server.URL+page.Path, 1120, 852)
+	return shoot(ctx, server.URL+view.FindingsPath, 1120, 852)
 }
 
 // decodeFindings splits the example findings by their kind.

@@ -1,0 +1,187 @@
+package view
+
+import (
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+)
+
+// maxRows is the maximum number of containers in the table, unless the user requests all rows.
+const maxRows = 50
+
+// query holds the URL parameters of the table.
+type query struct {
+	namespace string // show only this namespace; empty shows all namespaces
+	sort      string
+	ascending bool
+	all       bool
+}
+
+// parseQuery parses the URL parameters. If the sort column is unknown, the table is sorted by impact.
+func parseQuery(v url.Values) query {
+	q := query{namespace: v.Get("namespace"), sort: ByImpact, all: v.Get("all") == "1"}
+	if slices.ContainsFunc(SortKeys(), func(c SortKey) bool { return c.Key == v.Get("sort") }) {
+		q.sort = v.Get("sort")
+	}
+
+	switch v.Get("order") {
+	case "asc":
+		q.ascending = true
+	case "desc":
+		q.ascending = false
+	default:
+		q.ascending = q.sort == ByName
+	}
+
+	return q
+}
+
+func (q query) url() string {
+	v := url.Values{"sort": {q.sort}, "order": {"desc"}}
+	if q.ascending {
+		v.Set("order", "asc")
+	}
+	if q.all {
+		v.Set("all", "1")
+	}
+	if q.namespace != "" {
+		v.Set("namespace", q.namespace)
+	}
+
+	return "./?" + v.Encode()
+}
+
+// heading is the link in a column header. The link sorts the table by that column. If the table is
+// already sorted by that column, the link reverses the order.
+type heading struct {
+	Column
+	URL  string
+	Sort string // aria-sort's value; empty if the table is sorted by another column
+}
+
+// columnHeadings returns the table's headings, each with a link that sorts by its column. The link of the
+// current sort column reverses the order.
+func (q query) columnHeadings() []heading {
+	name := Column{Key: ByName, Title: "Container", Hint: "namespace, pod and container; the cgroup's path outside Kubernetes"}
+
+	var out []heading
+	for _, c := range append([]Column{name}, Columns(q.sort)...) {
+		target := query{namespace: q.namespace, sort: c.Key, ascending: c.Key == ByName, all: q.all}
+		h := heading{Column: c}
+		if c.Key == q.sort {
+			target.ascending = !q.ascending
+			h.Sort = "descending"
+			if q.ascending {
+				h.Sort = "ascending"
+			}
+		}
+
+		h.URL = target.url()
+		out = append(out, h)
+	}
+
+	return out
+}
+
+// row is one row of the table.
+type row struct {
+	Row
+	URL   string // link to the container's evidence page
+	Chart chart
+	Cells []cell
+}
+
+type cell struct {
+	Title, Text string
+	Hot, Bold   bool
+}
+
+func buildCells(r *Row, columns []Column) []cell {
+	var cells []cell
+	for _, c := range columns {
+		cells = append(cells, cell{
+			Title: c.Title,
+			Text:  c.Text(r),
+			Hot:   c.Key == ByImpact && IsHarmed(r),
+			Bold:  c.Key == BySetTo,
+		})
+	}
+	return cells
+}
+
+// common holds the data that both the list page and the container page show.
+type common struct {
+	PageConfig
+	At       time.Time // zero before the first sample
+	Window   string    // the trailing window over which the ratios are computed
+	Probes   []bpf.Status
+	Emulated bool // outside Kubernetes, the reported usage is emulated
+}
+
+type listView struct {
+	common
+	Total    int
+	Summary  string
+	Harmed   bool
+	Rows     []row
+	Headings []heading
+	More     string // URL with all rows; empty if all are shown
+}
+
+func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
+	c := common{PageConfig: p.PageConfig}
+	if snap != nil {
+		c.At = snap.At
+		c.Window = formatSeconds(snap.Window)
+		c.Probes = snap.Probes
+	}
+	return c
+}
+
+// buildListView returns the data of the list page.
+func (p *Page) buildListView(q query) listView {
+	snap := p.snapshotOf(q.namespace)
+	v := listView{common: p.buildCommonView(snap), Headings: q.columnHeadings()}
+	ranking := p.ranker.Rank(snap)
+	if ranking == nil {
+		return v
+	}
+
+	v.Summary = Summarize(ranking)
+	v.Harmed = Count(ranking.Containers, IsHarmed) > 0
+
+	columns := Columns(q.sort)
+	Sort(ranking.Containers, q.sort, q.ascending)
+	for _, r := range ranking.Containers {
+		v.Emulated = v.Emulated || r.Source == reported.SourceEmulation
+		v.Rows = append(v.Rows, row{
+			Row:   r,
+			URL:   evidenceURL(r.Sampled),
+			Chart: drawChart(p.trail.pointsOf(r.Sampled.Group.ID), r.Limit),
+			Cells: buildCells(&r, columns),
+		})
+	}
+
+	v.Total = len(v.Rows)
+	if v.Total > maxRows && !q.all {
+		v.Rows = v.Rows[:maxRows]
+		showAll := q
+		showAll.all = true
+		v.More = showAll.url()
+	}
+
+	return v
+}
+
+func evidenceURL(c *sampler.Container) string {
+	v := url.Values{"container": {c.Container}}
+	if c.Pod != "" {
+		v.Set("namespace", c.Namespace)
+		v.Set("pod", c.Pod)
+	}
+	return "container?" + v.Encode()
+}

@@ -1,0 +1,101 @@
+package view
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Ranker orders containers by their impact. It keeps earlier counters, because a Snapshot has only the
+// totals for memory and the network. The zero value is ready for use, and is safe for concurrent use.
+type Ranker struct {
+	mu      sync.Mutex
+	history map[reported.Key]*counterHistory
+}
+
+// Observe must be called with every sample.
+func (r *Ranker) Observe(snap *sampler.Snapshot) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.history == nil {
+		r.history = map[reported.Key]*counterHistory{}
+	}
+	for i := range snap.Containers {
+		c := &snap.Containers[i]
+		h := r.history[c.Key()]
+		if h == nil {
+			h = &counterHistory{}
+			r.history[c.Key()] = h
+		}
+		h.add(c, snap.At)
+	}
+
+	maps.DeleteFunc(r.history, func(_ reported.Key, h *counterHistory) bool { return snap.At.Sub(h.latest.at) > eventHold })
+}
+
+// Impact returns the worst impact on a container, or nil if the container has no problem.
+func (r *Ranker) Impact(c *sampler.Container, now time.Time) *v1alpha1.Impact {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	found := []*v1alpha1.Impact{impactOfLimit(c), impactOfWaiting(c), impactOfRestart(c, now)}
+	if h := r.history[c.Key()]; h != nil {
+		found = append(found, h.impactOfMemory(), h.impactOfNetwork())
+	}
+	return slices.MinFunc(found, harm.Compare)
+}
+
+// Rank returns the live containers of a sample, the worst impact first. It returns nil before the first sample.
+func (r *Ranker) Rank(snap *sampler.Snapshot) *Ranking {
+	ranking := rankingOf(snap)
+	if ranking == nil {
+		return nil
+	}
+
+	for i := range ranking.Containers {
+		row := &ranking.Containers[i]
+		row.Impact = r.Impact(row.Sampled, snap.At)
+	}
+	Sort(ranking.Containers, ByImpact, false)
+
+	return ranking
+}
+
+// These sort keys are in addition to the keys of [SortKeys].
+const (
+	ByImpact           = "impact"
+	ByHiddenThrottling = "lie"
+)
+
+// Sort is like [sortByColumn], but also accepts [ByImpact] and [ByHiddenThrottling].
+func Sort(rows []Row, key string, ascending bool) {
+	switch key {
+	case ByImpact:
+		slices.SortStableFunc(rows, func(a, b Row) int {
+			return cmp.Or(harm.Compare(a.Impact, b.Impact), highestFirst(a.ThrottleRatio, b.ThrottleRatio), highestFirst(a.Gap, b.Gap))
+		})
+	case ByHiddenThrottling:
+		slices.SortStableFunc(rows, func(a, b Row) int {
+			return cmp.Or(cmp.Compare(b.Lie, a.Lie), highestFirst(a.Gap, b.Gap))
+		})
+	default:
+		sortByColumn(rows, key, ascending)
+		return
+	}
+
+	if ascending {
+		slices.Reverse(rows)
+	}
+}
+
+func highestFirst(a, b *float64) int { return cmp.Compare(ptr.Deref(b, 0), ptr.Deref(a, 0)) }

@@ -1,0 +1,174 @@
+package annotation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+)
+
+// Setting is the current state of the annotation for one workload. In the zero value, that state is unknown.
+type Setting struct {
+	// Mistakes are sentences about the workload, its pods and its namespace.
+	Mistakes []string
+
+	value      SensitiveContainers
+	containers Containers
+	// lasting are the containers that run for as long as their pod does.
+	lasting []string
+	// kept are the names that a command must keep.
+	kept []string
+	// needsOverwrite is true if the object that a command changes has the annotation.
+	needsOverwrite bool
+}
+
+// ReadSetting reads everything that can have the annotation for a workload, as far as the user may.
+func ReadSetting(ctx context.Context, api client.Reader, ref owner.Ref) Setting {
+	w := ReadWorkload(ctx, api, ref, nil)
+	if !ref.IsBatch() || w.object == nil {
+		w.readPods(ctx, api)
+		w.readCustomObject(ctx, api)
+	}
+
+	namespace := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}}
+	_ = api.Get(ctx, client.ObjectKey{Name: ref.Namespace}, namespace) // After an error, the namespace has no annotations.
+	inherited := SensitivityIn(namespace.Annotations)
+	var inNamespace Containers
+	if !w.Containers.hasAll(inherited.Names) {
+		inNamespace = SearchNamespace(ctx, api, ref.Namespace, inherited.Names)
+	}
+
+	s := Setting{containers: w.Containers, lasting: w.listLastingContainers()}
+	if AppliesTo(ref) {
+		own := SensitivityIn(w.annotations())
+		s.value = own.Or(inherited.SensitiveContainers, w.Containers)
+		s.kept = filter(s.value.Names, w.Containers.mayHave)
+		s.needsOverwrite = own.exists
+	} else {
+		s.value = inherited.SensitiveContainers
+		s.kept = filter(s.value.Names, inNamespace.mayHave)
+		s.needsOverwrite = inherited.exists
+	}
+
+	budget := cmp.Or(w.annotations()[BudgetName], namespace.Annotations[BudgetName])
+	s.addMistakes(ref.String(), w.Check(IsBudgetOff(budget))...)
+	s.addMistakeOfPods(w)
+	s.addMistakeOfTemplateSource(ctx, api, w)
+	s.addMistakes("namespace/"+ref.Namespace, CheckNamespace(namespace, inNamespace)...)
+
+	return s
+}
+
+func (w Workload) annotations() map[string]string {
+	if w.object == nil {
+		return nil
+	}
+	return w.object.GetAnnotations()
+}
+
+// readCustomObject reads the object of a custom kind, whose API version only its pods reveal.
+func (w *Workload) readCustomObject(ctx context.Context, api client.Reader) {
+	if w.object != nil || len(w.pods) == 0 {
+		return
+	}
+
+	parent := metav1.GetControllerOfNoCopy(&w.pods[0])
+	if parent != nil && owner.NewRef(w.Ref.Namespace, parent.Kind, parent.Name) == w.Ref {
+		w.object = getObject(ctx, api, corev1.ObjectReference{APIVersion: parent.APIVersion, Kind: parent.Kind, Namespace: w.Ref.Namespace, Name: parent.Name})
+	}
+}
+
+func (w Workload) listLastingContainers() (names []string) {
+	specs := []corev1.PodSpec{w.spec.Template.Spec}
+	for _, pod := range w.pods {
+		specs = append(specs, pod.Spec)
+	}
+
+	endsEarly := func(c corev1.Container) bool {
+		return ptr.Deref(c.RestartPolicy, "") != corev1.ContainerRestartPolicyAlways
+	}
+	for _, spec := range specs {
+		sidecars := slices.DeleteFunc(slices.Clone(spec.InitContainers), endsEarly)
+		for _, c := range slices.Concat(spec.Containers, sidecars) {
+			names = union(names, []string{c.Name})
+		}
+	}
+	return names
+}
+
+func (s *Setting) addMistakes(object string, mistakes ...string) {
+	for _, mistake := range mistakes {
+		s.Mistakes = append(s.Mistakes, fmt.Sprintf("%s on %s: %s.", Annotation, object, mistake))
+	}
+}
+
+// addMistakeOfPods mentions only one pod, because replicas repeat a mistake.
+func (s *Setting) addMistakeOfPods(w Workload) {
+	for _, pod := range w.pods {
+		if mistake := w.CheckPod(&pod); mistake != "" {
+			s.addMistakes("pod/"+pod.Name, mistake)
+			return
+		}
+	}
+}
+
+// addMistakeOfTemplateSource checks the Deployment from which a Rollout takes its template.
+func (s *Setting) addMistakeOfTemplateSource(ctx context.Context, api client.Reader, w Workload) {
+	ref := w.spec.WorkloadRef
+	ref.Namespace = w.Ref.Namespace
+	if ref.Name == "" {
+		return
+	}
+
+	source := getObject(ctx, api, ref)
+	if source != nil && Sensitivity().IsOn(source, w.annotations()) {
+		s.addMistakes(owner.NewRef(ref.Namespace, ref.Kind, ref.Name).String(), w.describeWrongObject(ref.Kind+" that only provides a template"))
+	}
+}
+
+// Covers is like [SensitiveContainers.Covers].
+func (s Setting) Covers(container string) bool { return s.value.Covers(container, s.containers) }
+
+// CommandToAdd returns the command that makes another container latency-sensitive. If its name is unknown, the
+// command covers all containers.
+func (s Setting) CommandToAdd(workload owner.Ref, container string) string {
+	if container == "" {
+		return s.formatCommand(workload, SensitiveContainers{All: true})
+	}
+	return s.formatCommand(workload, SensitiveContainers{Names: union(s.kept, []string{container})})
+}
+
+// CanNarrow reports whether the value "true" covers a container that is one of several.
+func (s Setting) CanNarrow(container string) bool {
+	return s.value.All && s.containers.has(container) && len(s.listOthers(container)) > 0
+}
+
+// CommandToExclude returns the command that names all other containers. It requires [Setting.CanNarrow].
+func (s Setting) CommandToExclude(workload owner.Ref, container string) string {
+	return s.formatCommand(workload, SensitiveContainers{Names: s.listOthers(container)})
+}
+
+func (s Setting) listOthers(container string) []string {
+	return filter(s.lasting, func(name string) bool { return name != container })
+}
+
+func (s Setting) formatCommand(workload owner.Ref, v SensitiveContainers) string {
+	words := []string{"kubectl", "annotate", "namespace", workload.Namespace}
+	if AppliesTo(workload) {
+		words = []string{"kubectl", "annotate", workload.Kind, workload.Name, "-n", workload.Namespace}
+	}
+
+	words = append(words, Annotation+"="+v.String())
+	if s.needsOverwrite {
+		words = append(words, "--overwrite")
+	}
+	return printable.Command(words...)
+}

@@ -1,0 +1,51 @@
+package cheaper
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+const (
+	fixInsightPrefix = FirstLabel + ": "
+	// maxItems is the CRDs' limit for the insights and for the recommendations.
+	maxItems = 16
+)
+
+// WithFixInsight returns a finding's insights, beginning with the fix that follows from use. It replaces
+// an earlier fix. use may be nil.
+func WithFixInsight(insights []string, use *v1alpha1.QuotaUse) []string {
+	insights = WithoutFixInsight(insights)
+	fix := FixesForUse(use).First()
+	if fix == nil {
+		return insights
+	}
+
+	text := fixInsightPrefix + printable.Line(strings.TrimSuffix(fix.Text, "."))
+	insights = slices.Insert(insights, 0, text)
+
+	return insights[:min(len(insights), maxItems)]
+}
+
+// WithoutFixInsight returns a copy of a finding's insights that only describes the problem.
+func WithoutFixInsight(insights []string) []string {
+	return slices.DeleteFunc(slices.Clone(insights), IsFixInsight)
+}
+
+// IsFixInsight reports whether [WithFixInsight] has added an insight.
+func IsFixInsight(insight string) bool { return strings.HasPrefix(insight, fixInsightPrefix) }
+
+// WithFixRecommendation returns a finding's recommendations with the fix that follows from use. It replaces
+// an earlier fix. The fix comes last, because scripts read the CPU limit from the first recommendation.
+// use may be nil.
+func WithFixRecommendation(all []v1alpha1.Recommendation, use *v1alpha1.QuotaUse) []v1alpha1.Recommendation {
+	all = slices.DeleteFunc(slices.Clone(all), func(r v1alpha1.Recommendation) bool { return Kind(r.Action).ComesFirst() })
+	fix := FixesForUse(use).First()
+	if fix == nil || len(all) >= maxItems {
+		return all
+	}
+
+	return append(all, v1alpha1.Recommendation{Action: string(fix.Kind), Reason: printable.Line(fix.String()), Confidence: "medium"})
+}

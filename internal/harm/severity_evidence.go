@@ -1,0 +1,62 @@
+package harm
+
+import (
+	"cmp"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// ThrottlingOfPod converts a pod's finding. The finding's own severity counts as the previous one.
+func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec) Throttling {
+	e := spec.Evidence
+	workload, _ := owner.ParseRef("", spec.Workload)
+
+	t := Throttling{
+		Impact:          impactOfLimit(e),
+		Percent:         ptr.Deref(e.ThrottlePercentage, 0),
+		ReportedPercent: e.ReportedPercent,
+		UsedCores:       cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
+		LimitCores:      ptr.Deref(e.CPULimitCores, 0),
+		OnlyAtStart:     e.Starting,
+		Batch:           workload.IsBatch(),
+		RareRequests:    e.RareRequestDelaySeconds != nil,
+		JustBegan:       e.Prediction != nil && e.Prediction.Outcome == event.OutcomeTooShort,
+		Foreign:         spec.Source != v1alpha1.SourceEBPF,
+		Last:            spec.Severity,
+	}
+	if seconds := ptr.Deref(e.PeriodSeconds, 0); seconds > 0 {
+		t.ThrottledCores = ptr.Deref(e.ThrottledSeconds, 0) / seconds
+	}
+
+	return t
+}
+
+// impactOfLimit uses the lower thresholds for harm that continues, because the exporter's verdict ends the harm.
+func impactOfLimit(e v1alpha1.Evidence) *v1alpha1.Impact {
+	// The finding about a user's alert also has the values of other causes.
+	e.Values = AlertValues(OfAlert(e.Values))
+
+	var pod v1alpha1.KernelWhisper
+	pod.Spec.Evidence = e
+	pod.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests}
+
+	return OfPod(&pod)
+}
+
+// ThrottlingOfWorkload converts the evidence about a workload's worst replica. If the evidence has no such replica, the
+// values of all replicas stand in.
+func ThrottlingOfWorkload(e v1alpha1.WorkloadEvidence) Throttling {
+	return Throttling{
+		Impact:        OfWorkload(owner.Ref{}, v1alpha1.LimitTooLow, e, nil),
+		Percent:       ptr.Deref(cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage), 0),
+		UsedCores:     e.CPUUsageCores,
+		LimitCores:    cmp.Or(e.WorstPodLimitCores, ptr.Deref(e.CPULimitCores, 0)),
+		OnlyAtStart:   e.StartupOnly,
+		CausedRestart: TypeOf(e.AlertImpact) == v1alpha1.ImpactRestarts,
+		RareRequests:  e.RareRequestDelaySeconds != nil,
+	}
+}

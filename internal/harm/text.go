@@ -1,0 +1,259 @@
+package harm
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Cell returns an impact in a few words for a table, or "" for nil.
+func Cell(i *v1alpha1.Impact) string {
+	switch {
+	case IsPast(i) && i.SourceSilent:
+		return formatSize(i) + " (stale)"
+	case IsPast(i):
+		return formatSize(i) + " (past)"
+	}
+	if IsSaturated(i) && i.Type == v1alpha1.ImpactDelayedRequests {
+		return formatSize(i) + saturatedSuffix
+	}
+	return formatSize(i)
+}
+
+// saturatedSuffix follows a delay while the container is saturated.
+const saturatedSuffix = ", " + delay.SaturatedCell
+
+// Column is like Cell, but fits into the column of the CRDs. If necessary, it omits what follows a delay.
+func Column(i *v1alpha1.Impact) string {
+	const maxBytes = 32
+	if cell := Cell(i); len(cell) <= maxBytes {
+		return cell
+	}
+
+	short := *i
+	if i.Type == v1alpha1.ImpactDelayedRequests {
+		short.QueueSeconds = 0
+		short.DroppedDatagramsPerSecond = 0
+		short.Saturated = false
+	}
+	if i.Type == v1alpha1.ImpactQueuedWork { // The queue is the reason for the row.
+		short.DelaySeconds = 0
+	}
+	if cell := Cell(&short); len(cell) <= maxBytes {
+		return cell
+	}
+	return formatSize(&short)
+}
+
+func formatSize(i *v1alpha1.Impact) string {
+	switch TypeOf(i) {
+	case v1alpha1.ImpactOOMKills:
+		return "OOM kills"
+	case v1alpha1.ImpactRestarts:
+		if i.Count == 0 {
+			return "restarts"
+		}
+		return printable.Count(int(i.Count), "restart")
+	case v1alpha1.ImpactDelayedRequests:
+		return formatDelay(i)
+	case v1alpha1.ImpactDroppedDatagrams:
+		return fmt.Sprintf("drops %.0f datagrams/s", i.DroppedDatagramsPerSecond)
+	case v1alpha1.ImpactDroppedConnections:
+		return fmt.Sprintf("%.0f%% not accepted", i.Percentage)
+	case v1alpha1.ImpactStalled:
+		return fmt.Sprintf("stalled %.0f%%", i.Percentage)
+	case v1alpha1.ImpactQueuedWork:
+		return formatQueue(i)
+	case v1alpha1.ImpactSlowerStart:
+		return "slower start"
+	case v1alpha1.ImpactSlowerBatch:
+		return "runs longer"
+	case v1alpha1.ImpactNoMeasuredHarm:
+		if HasRareRequests(i) {
+			return formatRareDelay(i.RareRequestDelaySeconds)
+		}
+		return "none measured"
+	}
+	return string(TypeOf(i))
+}
+
+// formatQueue leads with a measured delay, even though that delay is too small for harm.
+func formatQueue(i *v1alpha1.Impact) string {
+	queue := delay.QueueCell(i.QueueSeconds)
+	if IsSaturated(i) {
+		queue = delay.SaturatedCell
+	}
+
+	if i.DelaySeconds == 0 {
+		return queue
+	}
+	return "latency " + formatAdded(i.DelaySeconds) + ", " + queue
+}
+
+// formatDelay leads with the measured delay. The queue time only follows it, because that estimate can be background
+// work, but it is also the only sign of a wait in a client's connection pool.
+func formatDelay(i *v1alpha1.Impact) string {
+	var beside string
+	switch {
+	case i.DroppedDatagramsPerSecond > 0:
+		beside = fmt.Sprintf(", drops %.0f/s", i.DroppedDatagramsPerSecond)
+	case queueSeconds(i) > 0:
+		beside = ", " + delay.QueueCell(i.QueueSeconds)
+	}
+
+	switch {
+	case IsAwaitedRareDelay(i):
+		return formatRareDelay(i.DelaySeconds) + beside
+	case !i.LowerBound:
+		return "latency " + formatAdded(i.DelaySeconds) + beside
+	case beside == "":
+		return "latency " + formatAdded(i.DelaySeconds) + " or more"
+	}
+	return "latency >" + formatCompact(i.DelaySeconds) + beside // "or more" would not fit into the column.
+}
+
+func formatRareDelay(seconds float64) string { return "rare requests " + formatAdded(seconds) }
+
+func formatAdded(seconds float64) string { return "+" + formatCompact(seconds) }
+
+func formatCompact(seconds float64) string {
+	return strings.ReplaceAll(FormatSeconds(seconds), " ", "")
+}
+
+// HasDelay reports whether an impact states a delay or a queue, harmful or not. i may be nil.
+func HasDelay(i *v1alpha1.Impact) bool {
+	return i != nil && (i.DelaySeconds >= delay.MinStatedSeconds || HasRareRequests(i) || hasQueue(i))
+}
+
+// Describe returns an impact as a sentence without the final period. It returns "" for nil, and for the
+// impacts that only repeat the description of their problem.
+func Describe(i *v1alpha1.Impact) string {
+	text := describeWithTime(i)
+	if TypeOf(i) == v1alpha1.ImpactDelayedRequests && i.DroppedDatagramsPerSecond > 0 {
+		text += ". " + describeDrops(i)
+	}
+	if text != "" && i.SourceSilent {
+		text += ". This is no longer reported, but may continue"
+	}
+	if text != "" && i.DroppedDatagramsPerSecond > 0 {
+		text += ". " + bufferCaveat
+	}
+	if IsSensitive(i) {
+		text += ". The workload is annotated as latency-sensitive"
+	}
+	return text
+}
+
+func describeWithTime(i *v1alpha1.Impact) string {
+	when := ""
+	if IsPast(i) {
+		when = " " + formatTime(i)
+	}
+
+	switch text := describeSize(i); {
+	case TypeOf(i) == v1alpha1.ImpactQueuedWork && i.DelaySeconds > 0:
+		return describeDelay(i) + ". " + delay.DescribeQueue(queueOf(i), when)
+	case TypeOf(i) == v1alpha1.ImpactQueuedWork:
+		return delay.DescribeQueue(queueOf(i), when)
+	case text == "":
+		return ""
+	case hasQueue(i):
+		return text + ". " + delay.DescribeQueue(queueOf(i), when)
+	default:
+		return text + when
+	}
+}
+
+func hasQueue(i *v1alpha1.Impact) bool { return IsSaturated(i) || queueSeconds(i) > 0 }
+
+// DescribePeak returns a sentence about past harm that was worse than the harm that continues.
+func DescribePeak(i *v1alpha1.Impact) string {
+	return "The worst of the last day was " + formatSize(i) + " " + formatTime(i)
+}
+
+func formatTime(past *v1alpha1.Impact) string {
+	return past.LastSeen.UTC().Format("on Jan 2 at 15:04 MST")
+}
+
+func describeSize(i *v1alpha1.Impact) string {
+	switch TypeOf(i) {
+	case v1alpha1.ImpactRestarts:
+		if i.Count <= 1 {
+			return "The container was restarted"
+		}
+		return fmt.Sprintf("The container was restarted %d times", i.Count)
+	case v1alpha1.ImpactDelayedRequests:
+		return describeDelay(i)
+	case v1alpha1.ImpactDroppedDatagrams:
+		return describeDrops(i)
+	case v1alpha1.ImpactSlowerStart:
+		return "The CPU limit slows down only the container's start"
+	case v1alpha1.ImpactSlowerBatch:
+		return "The batch work takes longer. If it finishes in time, no action is needed"
+	case v1alpha1.ImpactNoMeasuredHarm:
+		return describeWithoutHarm(i)
+	default:
+		return ""
+	}
+}
+
+func describeWithoutHarm(i *v1alpha1.Impact) string {
+	switch {
+	case HasRareRequests(i):
+		return "The CPU limit delays rare requests by about " + FormatSeconds(i.RareRequestDelaySeconds) + ". They may be probes or scrapes"
+	case i.DelaySeconds > delay.HarmfulSeconds:
+		return describeDelay(i) + ", which is too little or too brief for an alert"
+	case i.DelaySeconds >= delay.MinStatedSeconds:
+		return describeDelay(i) + ", which is too little for an alert"
+	}
+	return "No harm was measured, but not every delay is visible"
+}
+
+func describeDelay(i *v1alpha1.Impact) string {
+	amount := FormatSeconds(i.DelaySeconds)
+	requests := "slowest 1% of requests"
+	if i.LowerBound { // Other requests may be slower for another reason.
+		amount = "at least " + amount
+		requests = "most affected 1% of requests"
+	}
+
+	verb := "delays"
+	if IsPast(i) {
+		verb = "delayed"
+	}
+	if IsAwaitedRareDelay(i) {
+		return "The CPU limit " + verb + " rare requests by about " + amount
+	}
+	text := "The CPU limit " + verb + " the " + requests + " by " + amount
+
+	switch {
+	case !hasQueue(i):
+		return text
+	case i.LowerBound:
+		return "The " + requests + " lost " + amount
+	}
+	return text + " in the server. " + delay.PoolCaveat
+}
+
+// FormatSeconds formats a latency, such as "0.4 ms", "195 ms" or "1.5 s".
+func FormatSeconds(seconds float64) string {
+	switch {
+	case seconds >= 1:
+		return fmt.Sprintf("%.1f s", seconds)
+	case seconds >= 0.001:
+		return fmt.Sprintf("%.0f ms", 1000*seconds)
+	}
+	return fmt.Sprintf("%.1f ms", 1000*seconds)
+}
+
+// AddColumns completes the columns of a table with an impact and the CPU usage. Both may be nil.
+func AddColumns(c *v1alpha1.Columns, i *v1alpha1.Impact, usageCores *float64) {
+	c.Impact = Column(i)
+	if usageCores != nil {
+		c.Usage = limit.Format(*usageCores)
+	}
+}

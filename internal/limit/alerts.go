@@ -1,0 +1,50 @@
+package limit
+
+// These are the thresholds of the alerts. The rule files contain them as literal numbers, and a
+// test checks that those numbers match these constants. The dashboards use these constants for
+// their threshold lines.
+const (
+	// ThrottledRatio is the share of throttled periods above which a container
+	// counts as throttled. It is the threshold of kubernetes-mixin's
+	// CPUThrottlingHigh.
+	ThrottledRatio = NotablePercent / 100.0
+	// ReportedRatio is the share of the limit below which a container's reported usage looks
+	// healthy.
+	ReportedRatio = HealthyUsagePercent / 100.0
+	// ActivePeriods is a minimum rate of CPU periods per second. If a container runs in fewer
+	// periods, its throttle ratio is not meaningful.
+	ActivePeriods = 1
+	// BurnBudget is the share of throttled periods that is acceptable in the long term.
+	BurnBudget = 0.05
+	// ReportedAge is the maximum age of a reported usage, in seconds. An older value does not
+	// describe the last five minutes.
+	ReportedAge = 120
+	// StarvedRatio is the threshold for starvation, as the share of their runnable time that
+	// threads wait for a CPU.
+	StarvedRatio = 0.5
+	// StarvedThreads is a minimum for the average number of waiting threads. Below it, starvation
+	// is ignored.
+	StarvedThreads = 0.1
+	// WaitByRatio applies to throttled containers. Such a container also counts as starved if other
+	// containers cause this share of its waiting time.
+	WaitByRatio = 0.5
+	// NeedlessRatio is the threshold of KernelGossipCPUThrottledNeedlessly. It is the share of the
+	// throttled time in which the CPU was idle.
+	NeedlessRatio = 0.5
+	// StalledRatio is the threshold for memory stalls. A container counts as stalled if it waits
+	// for memory for more than this share of the time.
+	StalledRatio = 0.1
+	// NetworkRatio is the share of failed traffic above which the network alerts fire.
+	NetworkRatio = 0.05
+	// NetworkEvents is a minimum rate of network failures per second. Below it, the share of failed
+	// traffic is not meaningful.
+	NetworkEvents = 0.05
+	// MapFullRatio is the share of a BPF map's capacity above which the map counts as full.
+	MapFullRatio = 0.9
+)
+
+// BurnRates returns the thresholds of KernelGossipMetricsLieBurn, by window. Each threshold is a
+// multiple of BurnBudget.
+func BurnRates() map[string]float64 {
+	return map[string]float64{"1h": 14.4, "6h": 6, "1d": 3, "3d": 1}
+}

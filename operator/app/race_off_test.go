@@ -1,8 +1,0 @@
-//go:build !race
-
-package app
-
-const (
-	raceDetector    = false
-	stormContainers = 10_000
-)

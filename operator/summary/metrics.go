@@ -1,0 +1,91 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Judgment is what the operator's rules conclude from a container's metrics. The zero value means unknown.
+type Judgment struct {
+	Finding              v1alpha1.Finding
+	LimitFits, BudgetOff bool
+}
+
+func (j Judgment) isTooLow() bool {
+	return j.Finding == v1alpha1.LimitTooLow || j.Finding == v1alpha1.LimitUntold
+}
+
+// TakeMetrics adds what the plugin has read from Prometheus.
+func (s *Summary) TakeMetrics(e v1alpha1.WorkloadEvidence, j Judgment) {
+	if s.IsResizedInPlace() { // Prometheus does not know the template.
+		return
+	}
+
+	worst := harm.Worst(harm.OfWorkload(owner.Ref{}, j.Finding, e, nil), e.PastImpact)
+	isHarmed := harm.Matters(worst) && !j.BudgetOff
+	// Only the operator knows whether a new limit has been tested under the load that did harm.
+	hasResult := s.resolved && len(s.Changes) > 0 && event.SameLimit(ptr.Deref(s.LimitCores, 0), ptr.Deref(e.CPULimitCores, 0))
+
+	s.TakeEvidence(e)
+	if s.WorstReplica == nil { // Otherwise, the row keeps the values of the finding.
+		s.measured = nil
+	}
+	s.judgment = j
+	s.resolved = hasResult && !isHarmed && !j.isTooLow() && !j.BudgetOff
+	if isHarmed || (harm.HasRareRequests(worst) && j.isTooLow()) {
+		s.addHarm(worst)
+	}
+}
+
+// addHarm adds harm by the CPU limit, unless a finding already shows such harm.
+func (s *Summary) addHarm(found *v1alpha1.Impact) {
+	if s.Problem(Throttling) == nil {
+		p := Problem{Type: Throttling, ByLimit: true}
+		p.Description = s.describeThrottling(p)
+		s.Problems = append(s.Problems, p)
+	}
+	if p := s.Problem(Throttling); !harm.IsHarm(p.Impact) {
+		p.Impact = harm.Worst(p.Impact, found)
+	}
+
+	slices.SortStableFunc(s.Problems, func(a, b Problem) int { return cmp.Compare(a.urgencyOrder(), b.urgencyOrder()) })
+	s.Impact = s.rank().Impact
+}
+
+// metricsHeadline puts the judgment about a limit without a finding into words.
+func (s *Summary) metricsHeadline() string {
+	cpuLimit, limited := s.limitAndOwnerNames()
+	subject := capitalized(limited)
+	now := s.currentLimitSuffix()
+
+	need := s.NeededLimitCores
+	needsMore := s.judgment.isTooLow() && need != nil
+	exceedsBudget := ptr.Deref(s.ThrottlePercentage, 0) > 100*limit.Budget
+	// A step is only the next limit to try, and may be too low or too high.
+	isUnmeasuredStep := s.Step && s.ThrottlePercentage == nil
+
+	switch {
+	case s.judgment.BudgetOff:
+		return fmt.Sprintf("The throttle budget is off, so the %s gets no recommendation%s.", cpuLimit, now)
+	case needsMore && s.Step:
+		return fmt.Sprintf("The next CPU limit to try for %s is %s%s.", limited, limit.Format(*need), now)
+	case needsMore:
+		return fmt.Sprintf("%s needs a CPU limit of %s%s.", subject, limit.Format(*need), now)
+	case s.Problem(Throttling) != nil:
+		return fmt.Sprintf("The %s causes throttling%s.", cpuLimit, now)
+	case exceedsBudget:
+		return fmt.Sprintf("%s is throttled in %s of periods by its CPU limit%s.", subject, Percent(*s.ThrottlePercentage), now)
+	case s.judgment.LimitFits && !isUnmeasuredStep:
+		return s.sufficientHeadline()
+	}
+	return s.unknownHeadline()
+}

@@ -1,0 +1,122 @@
+package verdict
+
+import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// LimitOfPod returns the higher limit that a pod's finding supports, if a verified exporter reports the problem.
+func LimitOfPod(w *v1alpha1.KernelWhisper) (advice.Limit, bool) {
+	fromVerifiedExporter := w.Spec.Source == v1alpha1.SourceEBPF && !w.Spec.Unverified
+	if w.Status.Phase != v1alpha1.Active || !fromVerifiedExporter {
+		return advice.Limit{}, false
+	}
+
+	// Right after a resize, a pod that is no longer throttled still has the estimate from its old limit.
+	isCalm := w.Spec.SignalType == event.TypeCPUThrottle && ptr.Deref(w.Spec.Evidence.ThrottlePercentage, 0) <= 100*limit.Budget
+	if isCalm && !harm.Matters(w.Status.Impact) {
+		return advice.Limit{}, false
+	}
+
+	return advice.OfWhisper(w).OwnLimit()
+}
+
+// ObservePod converts the finding of one pod, and the higher limit that its evidence supports.
+func ObservePod(w *v1alpha1.KernelWhisper, l advice.Limit) v1alpha1.Observation {
+	from := &w.Spec.Evidence
+	o := v1alpha1.Observation{
+		Source:     v1alpha1.ObservedByPods,
+		Finding:    v1alpha1.LimitTooLow,
+		Reporter:   w.Status.Reporter,
+		Confidence: advice.Low,
+		Evidence:   measurementsOf(w),
+	}
+	if active := meta.FindStatusCondition(w.Status.Conditions, v1alpha1.ConditionActive); active != nil {
+		o.Since = active.LastTransitionTime
+	}
+
+	e := &o.Evidence
+	e.WorstPod = w.Spec.PodName
+	e.CPULimitCores = &l.Current
+	e.NeededCPULimitCores = new(l.Cores())
+	e.RecommendedIsStep = l.Kind == limit.Step
+	e.NeededCPULimitSource = FromReplicas
+	e.BudgetPercentage = new(100 * limit.Budget)
+	e.NodeCPUs = from.NodeCPUs
+	e.StartupOnly = from.Starting
+	e.StartupCPULimitCores = from.StartupCPULimitCores
+	e.RunningCPULimitCores = from.RunningCPULimitCores
+
+	if p := from.Prediction; l.Modeled && p != nil {
+		o.Confidence = cmp.Or(p.Confidence, advice.Medium)
+		if p.Outcome == event.OutcomeSaturated { // The demand is unknown, so the limit is only the next one to try.
+			o.Finding = v1alpha1.LimitUntold
+			e.NextCPULimitCores = e.NeededCPULimitCores
+			e.NeededCPULimitCores = nil
+		}
+	}
+
+	return o
+}
+
+// FromReplicas is the source of a needed limit that an exporter computed.
+const FromReplicas = "replicas"
+
+func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
+	from := &w.Spec.Evidence
+	if w.Spec.SignalType == event.TypeContainerRestart {
+		restart := evidence.DecodeRestart(from.Values)
+		return v1alpha1.WorkloadEvidence{
+			Restarts:        new(int64(restart.Count.Or(1))),
+			ReplicaSeverity: harm.SeverityOfRestart(cause.DiagnoseRestart(restart)),
+		}
+	}
+
+	e := v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: from.ThrottlePercentage,
+		PeriodSeconds:      from.PeriodSeconds,
+		CPUUsageCores:      from.ActualCPUCores,
+		ReadyCPUs:          advice.OfWhisper(w).ReadyCPUs(),
+		PodLimit:           from.PodLimit,
+		Requests:           from.Requests,
+		QueueSeconds:       from.QueueSeconds,
+		Saturated:          from.Saturated,
+	}
+	e.RareRequestDelaySeconds = from.RareRequestDelaySeconds
+	e.RareDelayIsHarmless = from.RareDelayIsHarmless
+	e.LatencySensitive = from.LatencySensitive
+	e.DroppedDatagramsPerSecond = from.DroppedDatagramsPerSecond
+	e.ReplicaSeverity = harm.ThrottlingOfPod(w.Spec).Severity()
+	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
+		e.ThrottleDelayLowerBoundSeconds = harm.DelayEvidence(from).LowerBoundSeconds
+	}
+
+	return e
+}
+
+// HasNews reports whether a new version of a pod's finding can change the answer about its workload.
+// Other changes wait for the next periodic check.
+func HasNews(before, after *v1alpha1.KernelWhisper) bool {
+	oldLimit, _ := advice.OfWhisper(before).OwnLimit()
+	newLimit, _ := advice.OfWhisper(after).OwnLimit()
+	was := harm.ReplicaFromEvidence(measurementsOf(before), harm.OfPod(before))
+	is := harm.ReplicaFromEvidence(measurementsOf(after), harm.OfPod(after))
+
+	otherState := before.Status.Phase != after.Status.Phase || before.Spec.Evidence.Starting != after.Spec.Evidence.Starting
+	otherSender := before.Spec.Source != after.Spec.Source || before.Spec.Unverified != after.Spec.Unverified ||
+		before.Status.Reporter != after.Status.Reporter
+	otherHarm := harm.HasChanged(was.Impact, is.Impact) || !ptr.Equal(was.Restarts, is.Restarts)
+	otherSeverity := before.Spec.Severity != after.Spec.Severity
+
+	return oldLimit != newLimit || otherState || otherSender || otherHarm || otherSeverity || harm.HasReplicaChanged(was, is)
+}

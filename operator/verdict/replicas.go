@@ -1,0 +1,180 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// Replica is a pod of the workload.
+type Replica struct {
+	podtemplate.Pod
+	// Evidence has one observation for each of the pod's findings that asks for a higher limit.
+	Evidence []v1alpha1.Observation
+}
+
+// ReplicasOf returns replicas without evidence.
+func ReplicasOf(pods []podtemplate.Pod) (all []Replica) {
+	for _, p := range pods {
+		all = append(all, Replica{Pod: p})
+	}
+	return all
+}
+
+// runningLimits returns the limit of each pod that has not ended.
+func (in Input) runningLimits() (cores []float64) {
+	for _, r := range in.Replicas {
+		if !r.Ended {
+			cores = append(cores, r.LimitCores)
+		}
+	}
+	return cores
+}
+
+// CountRunning returns the number of pods that have not ended.
+func (in Input) CountRunning() int64 { return int64(len(in.runningLimits())) + in.Cluster.UnreadPods }
+
+// CountAtLimit returns the number of running pods that have a limit.
+func (in Input) CountAtLimit(cores float64) (n int64) {
+	for _, running := range in.runningLimits() {
+		if event.SameLimit(running, cores) {
+			n++
+		}
+	}
+	return n
+}
+
+// isIdle reports whether the workload is known to have no running pod.
+func (in Input) isIdle() bool { return in.Cluster.PodsKnown && in.CountRunning() == 0 }
+
+// resizedLimit returns the lowest limit of the pods that were resized to more than the template has, or 0.
+func (in Input) resizedLimit() float64 {
+	var all []float64
+	for _, r := range in.Replicas {
+		if r.Resized && !r.Ended && r.LimitCores > ptr.Deref(in.Cluster.TemplateCores, 0) {
+			all = append(all, r.LimitCores)
+		}
+	}
+	return lowestLimit(all)
+}
+
+// reportPods turns the evidence of the replicas into one report.
+func (in Input) reportPods() Report {
+	all := in.collectEvidence()
+	if in.wasFixedEarly() {
+		all = []v1alpha1.Observation{*in.Early}
+	}
+	if len(all) == 0 {
+		return Report{Observation: v1alpha1.Observation{Source: v1alpha1.ObservedByPods}}
+	}
+
+	o := MergePods(all)
+	o.ObservedAt = metav1.NewTime(in.Now)
+	o.Since = metav1.NewTime(cmp.Or(o.Since.Time, in.Now).UTC().Truncate(time.Second))
+
+	return Report{Observation: o, Firing: true}
+}
+
+// EarlyEvidence returns the evidence of the pods with the lowest limit, or nil. The plugin recommends a
+// limit even while those pods are starting or wait for Prometheus, and their findings are deleted with them.
+func (in Input) EarlyEvidence() *v1alpha1.Observation {
+	lowest := lowestLimit(in.runningLimits())
+	var all []v1alpha1.Observation
+	for _, r := range in.Replicas {
+		if r.LimitCores == lowest {
+			all = append(all, r.Evidence...)
+		}
+	}
+
+	if len(all) == 0 {
+		return nil
+	}
+	return new(MergePods(all))
+}
+
+// wasFixedEarly reports whether the limit was raised or removed before the workload had a finding.
+func (in Input) wasFixedEarly() bool {
+	running := in.runningLimits()
+	if in.Previous != nil || in.Early == nil || len(running) == 0 {
+		return false
+	}
+	return state{Input: in, limit: new(lowestLimit(running))}.isFixed(*in.Early)
+}
+
+// collectEvidence returns the observations of single pods that count for the workload.
+func (in Input) collectEvidence() (all []v1alpha1.Observation) {
+	for _, r := range in.Replicas {
+		for _, o := range r.Evidence {
+			ranAtEarlierLimit := r.Ended && len(all) > 0 && !haveSameLimit(all[0], o)
+			onlyStartsSlowly := o.Evidence.StartupOnly && !harm.Matters(harmIn(o))
+			if !ranAtEarlierLimit && !onlyStartsSlowly {
+				all = append(all, o)
+			}
+		}
+	}
+
+	// Harm to starting pods can begin a finding, but it replaces no other measurement. An alert is none.
+	isStarting := func(o v1alpha1.Observation) bool { return o.Evidence.StartupOnly }
+	hasStarted := func(o v1alpha1.Observation) bool { return o.Source != v1alpha1.ObservedByAlert && !isStarting(o) }
+	if LastChange(in.Previous) != nil || slices.ContainsFunc(slices.Concat(all, Observations(in.Previous)), hasStarted) {
+		return slices.DeleteFunc(all, isStarting)
+	}
+
+	return all
+}
+
+// MergePods merges the observations of single pods. The result has the highest need and severity of any pod,
+// and the measurements of the pod that is worst off. The list must not be empty.
+func MergePods(all []v1alpha1.Observation) v1alpha1.Observation {
+	neediest := slices.MaxFunc(all, func(a, b v1alpha1.Observation) int { return cmp.Compare(neededCores(a), neededCores(b)) })
+
+	var replicas []v1alpha1.Replica
+	var highest v1alpha1.Severity
+	affected := map[string]bool{}
+	merged := neediest
+	for _, o := range all {
+		replicas = append(replicas, harm.ReplicaFromEvidence(o.Evidence, harmIn(o)))
+		highest = harm.MaxSeverity(highest, severityIn(o))
+		affected[o.Evidence.WorstPod] = true
+		if o.Since.Before(&merged.Since) {
+			merged.Since = o.Since
+		}
+	}
+
+	merged.Evidence = evidenceOf(harm.WorstReplica(replicas), all)
+	merged.Evidence.AffectedReplicas = new(int64(len(affected)))
+	merged.Evidence.ReplicaSeverity = highest
+	copyNeed(&merged.Evidence, neediest.Evidence)
+
+	return merged
+}
+
+// evidenceOf returns the evidence about one pod, whose throttling and restarts are separate observations.
+func evidenceOf(pod v1alpha1.Replica, all []v1alpha1.Observation) (e v1alpha1.WorkloadEvidence) {
+	for _, o := range all {
+		isAboutPod := o.Evidence.WorstPod == pod.Pod && event.SameLimit(limitOf(o), pod.LimitCores)
+		if isAboutPod && e.ThrottlePercentage == nil {
+			e = o.Evidence
+		}
+	}
+	e.Restarts = pod.Restarts
+
+	return e
+}
+
+func copyNeed(to *v1alpha1.WorkloadEvidence, from v1alpha1.WorkloadEvidence) {
+	to.NeededCPULimitCores = from.NeededCPULimitCores
+	to.NextCPULimitCores = from.NextCPULimitCores
+	to.RecommendedIsStep = from.RecommendedIsStep
+	to.StartupCPULimitCores = from.StartupCPULimitCores
+	to.RunningCPULimitCores = from.RunningCPULimitCores
+	to.NodeCPUs = from.NodeCPUs
+}

@@ -1,0 +1,61 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// A delay from a container's start says little about the running container, so any newer evidence replaces that delay.
+
+// supersedeStarts returns the peaks without the harm of their starts, if a replica has newer evidence. The needs of
+// those peaks still count. current may be nil.
+func (s state) supersedeStarts(current *v1alpha1.Replica) []v1alpha1.Replica {
+	peaks := slices.Clone(s.peaks)
+	for i, p := range peaks {
+		isLaterPeak := func(other v1alpha1.Replica) bool {
+			return harm.PeakTime(other).After(harm.PeakTime(p)) && harm.Matters(other.Impact) && !s.isDelayAtStart(other)
+		}
+		hasNewerEvidence := describesDelay(current) || slices.ContainsFunc(s.peaks, isLaterPeak)
+
+		if hasNewerEvidence && s.isDelayAtStart(p) {
+			peaks[i].Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerStart, LastSeen: p.Impact.LastSeen}
+		}
+	}
+
+	return peaks
+}
+
+// describesDelay is false for an idle replica, which says nothing about the load that followed its start.
+func describesDelay(r *v1alpha1.Replica) bool {
+	if r == nil {
+		return false
+	}
+
+	isThrottled := ptr.Deref(r.ThrottlePercentage, 0) > 100*limit.Budget
+	return isThrottled || r.DelaySeconds != nil || harm.QueueOf(r.Performance).IsReported()
+}
+
+func (s state) isDelayAtStart(p v1alpha1.Replica) bool {
+	started := s.startOf(p.Pod)
+	age := harm.PeakTime(p).Sub(started)
+
+	return harm.TypeOf(p.Impact) == v1alpha1.ImpactDelayedRequests && !started.IsZero() && age >= 0 && age < harm.StartLasts
+}
+
+// startOf returns when a pod's container started, or the zero time. Without a name, the oldest replica counts.
+func (s state) startOf(pod string) (oldest time.Time) {
+	for _, r := range s.Replicas {
+		matches := pod == "" || r.Name == pod
+		isOlder := oldest.IsZero() || r.Started.Before(oldest)
+		if matches && !r.Started.IsZero() && isOlder {
+			oldest = r.Started
+		}
+	}
+	return oldest
+}

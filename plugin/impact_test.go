@@ -1,0 +1,105 @@
+package plugin
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+)
+
+func installFindings(t *testing.T, objects ...client.Object) *bareCluster {
+	t.Helper()
+	c := newBareCluster(t)
+	c.installed = true
+	for _, o := range objects {
+		require.NoError(t, c.Create(t.Context(), o))
+	}
+	return c
+}
+
+// The findings are as earlier releases stored them, with a bound for every container and without an impact.
+func TestListPutsHarmFirst(t *testing.T) {
+	throttled := func(name string, percent float64, withheld string) *v1alpha1.KernelWhisper {
+		w := podFinding(event.TypeCPUThrottle, name)
+		w.Spec.Evidence = v1alpha1.Evidence{ThrottlePercentage: &percent, ThrottleDelayLowerBoundSeconds: new(0.057), RequestsWithheld: withheld}
+		w.Spec.Insights = append(w.Spec.Insights, delay.Insights(new(0.057))...)
+		return w
+	}
+	c := installFindings(t, throttled("loop", 99, ""), podFinding(event.TypeContainerRestart, "buggy"), throttled("grpc", 13, event.RequestsMultiplexed))
+
+	assert.Regexp(t, `grpc +app +latency \+57ms or more.*\n.*buggy +app +restarts.*\n.*loop +app +none measured`, c.output(t, "list"))
+	assert.Regexp(t, `(?s)"grpc".*"type": "DelayedRequests".*"buggy".*"loop"`, c.output(t, "list -o json"))
+	assert.Equal(t, 1, strings.Count(c.output(t, "show deploy/grpc -o wide"), "at least 57 ms"))
+	assert.NotContains(t, c.output(t, "show deploy/loop -o wide"), "57 ms")
+}
+
+func TestACgroupIsNoPod(t *testing.T) {
+	w := podFinding(event.TypeCPUThrottle, "nginx")
+	w.Spec.Workload = ""
+	w.Spec.CgroupPath = "/system.slice/nginx.service"
+	c := installFindings(t, w)
+
+	assert.Contains(t, c.output(t, "list"), "show cgroup/"+w.Spec.PodName)
+	for _, kind := range []string{"cgroup/", "pod/"} {
+		assert.Contains(t, c.output(t, "show "+kind+w.Spec.PodName), "CPU limit of cgroup /system.slice/nginx.service")
+	}
+}
+
+func TestShowComparesAResizedPod(t *testing.T) {
+	report := func(cores, slowest float64) event.Signal {
+		head := event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", PodName: "alone", ContainerName: "app", Timestamp: time.Now()}
+		return event.Signal{Head: head, Source: event.SourceEBPF, CPU: &event.CPU{CPULimit: &cores, Requests: &event.Requests{PerSecond: 4, SlowestSeconds: &slowest}}}
+	}
+	before := report(0.2, 0.27)
+	resized := report(1.1, 0.2)
+	after := report(1.1, 0.08)
+	after.Resolved = true
+	after.CPU.Prediction = &event.Prediction{Check: &event.LimitCheck{Timestamp: time.Now(), FromCPULimit: 0.2, CPULimit: 1.1, BeforeRatio: 0.16}}
+	c := installFindings(t, finding.MergeWhisper(nil, "alone-kw", finding.Pod{}, []event.Signal{before, resized, after, after}, time.Now()))
+
+	assert.Equal(t, `The CPU limit of container app has changed (now 1100m).
+
+Result  The slowest 1% of requests went from 270 ms to 80 ms.
+        Throttled periods went from 16% to 0%.
+`, c.output(t, "show pod/alone"))
+}
+
+func TestShowSaysThatRestartsHaveEnded(t *testing.T) {
+	fix := v1alpha1.WorkloadChange{FromCores: 0.1, LimitCores: 1.1, InterimPercentage: new(2.0)}
+	fix.Before.Restarts = new(int64(4))
+	fix.After.Restarts = new(int64(0))
+
+	assert.Contains(t, installFindings(t, endedFinding("web", fix)).output(t, "show deploy/web"), "Restarts went from 4 to 0.")
+}
+
+func TestCommandsAreCombinedOnlyIfThatIsSafe(t *testing.T) {
+	show := func(request *int64, objects ...client.Object) string {
+		for _, container := range []string{"api", "worker"} {
+			w := limitFinding("twins", container, v1alpha1.LimitTooLow, "1100m")
+			raise := change.Change{Container: container, Resource: corev1.ResourceCPU, Limit: new(int64(1100)), Request: request}
+			id := change.Workload{Kind: "Deployment", Namespace: "shop", Name: "twins"}
+			w.Status.Patch = raise.Patch(id)
+			w.Status.Recommendations[0].Command = raise.Command(id)
+			objects = append(objects, w)
+		}
+		return installFindings(t, objects...).output(t, "show deploy/twins")
+	}
+	quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "team"}}
+	quota.Spec.Hard = corev1.ResourceList{corev1.ResourceLimitsCPU: resource.MustParse("2")}
+
+	assert.Regexp(t, `kubectl patch .*"api".*"worker"`, show(nil))
+	assert.Contains(t, show(nil, quota), "kubectl set resources")
+	assert.Contains(t, show(new(int64(1100))), "kubectl set resources")
+}

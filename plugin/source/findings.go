@@ -1,0 +1,217 @@
+package source
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/labels"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
+	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
+)
+
+// Workload describes one container of a workload, in the format of -o json.
+type Workload struct {
+	summary.Summary
+	// Survey is set if the values about the CPU limit come from cAdvisor's counters instead of a finding.
+	*Survey
+	// OtherContainers is set by Describe if the workload has several containers and none was selected.
+	OtherContainers []*Workload `json:"otherContainers,omitempty"`
+	// JointCommand is set by Describe if one command can change the limits of several containers.
+	JointCommand *JointCommand `json:"jointCommand,omitempty"`
+	// OtherFindings is set by Describe. It describes the active findings that Problems leaves out.
+	OtherFindings []string `json:"otherFindings,omitempty"`
+	// Alerts is set by Describe. It names the user's own alerts among OtherFindings.
+	Alerts []string `json:"-"`
+	// DefaultOf is set by Describe if the CPU limit is a default, such as "LimitRange small".
+	DefaultOf string `json:"cpuLimitIsDefaultOf,omitempty"`
+	// Coverage is set by Describe. It says what the findings leave out, and is empty for a healthy installation.
+	Coverage string `json:"coverage,omitempty"`
+	// KubeletsDenied is set by Describe if the user may not use --from kubelets.
+	KubeletsDenied bool `json:"-"`
+	// WithoutFinding is set by Describe if the container has no finding and was not measured.
+	WithoutFinding bool `json:"-"`
+	// Selected reports that the user named the container, so the workload may have a more urgent container.
+	Selected bool `json:"-"`
+}
+
+// MarshalJSON implements json.Marshaler. It gives a pod-level limit the same name as the tables do.
+func (w *Workload) MarshalJSON() ([]byte, error) {
+	type fields Workload // lacks this method, which avoids endless recursion
+	shown := fields(*w)
+	shown.Container = w.ContainerName()
+	return json.Marshal(shown)
+}
+
+// ErrNotInstalled reports that the cluster lacks kernel-gossip's CRDs.
+var ErrNotInstalled = errors.New("kernel-gossip is not installed in this cluster")
+
+// The reasons why the plugin measures although it looked for findings.
+const (
+	NotInstalled = "kernel-gossip is not installed."
+	NotRunning   = "kernel-gossip is not running."
+)
+
+// listError explains why findings could not be listed.
+func listError(resource, namespace string, err error) error {
+	switch {
+	case meta.IsNoMatchError(err):
+		return ErrNotInstalled
+	case apierrors.IsForbidden(err) && namespace == "":
+		return &survey.PermissionError{
+			Permission:  "list " + resource,
+			Purpose:     "look in all namespaces",
+			Alternative: "select your namespace with --namespace",
+		}
+	case apierrors.IsForbidden(err):
+		return &survey.PermissionError{
+			Permission:  "list " + resource,
+			Purpose:     "read the findings in namespace " + namespace,
+			Alternative: "use --from prometheus for an estimate instead",
+		}
+	}
+
+	return fmt.Errorf("listing %s: %w", resource, err)
+}
+
+// Findings returns the summaries of the findings in a namespace, worst first. The empty name stands
+// for all namespaces.
+func Findings(ctx context.Context, api client.Reader, namespace string) ([]*Workload, error) {
+	found, err := listFindings(ctx, api, namespace, labels.Everything())
+	if err != nil {
+		return nil, err
+	}
+	return found.summarize(), nil
+}
+
+type findings struct {
+	pods      []*v1alpha1.KernelWhisper
+	workloads []*v1alpha1.WorkloadWhisper
+}
+
+// listFindings returns the findings that match one of the selectors.
+func listFindings(ctx context.Context, api client.Reader, namespace string, selectors ...labels.Selector) (found findings, err error) {
+	for _, selector := range selectors {
+		options := &client.ListOptions{Namespace: namespace, LabelSelector: selector}
+		workloads := &v1alpha1.WorkloadWhisperList{}
+		// A missing WorkloadWhisper CRD is not an error, because the findings of pods are useful alone.
+		if err := api.List(ctx, workloads, options); err != nil && !meta.IsNoMatchError(err) {
+			return findings{}, listError("workloadwhispers", namespace, err)
+		}
+
+		pods := &v1alpha1.KernelWhisperList{}
+		if err := api.List(ctx, pods, options); err != nil {
+			return findings{}, listError("kernelwhispers", namespace, err)
+		}
+
+		found.workloads = appendNew(found.workloads, workloads.Items)
+		found.pods = appendNew(found.pods, pods.Items)
+	}
+	return found, nil
+}
+
+func (f findings) summarize() []*Workload {
+	all := []*Workload{}
+	for _, s := range summary.All(f.pods, f.workloads) {
+		all = append(all, &Workload{Summary: *s})
+	}
+	return all
+}
+
+// appendNew appends pointers to the items that all does not have yet. An object can appear in two lists if it
+// gets a label between the requests.
+func appendNew[T any, P interface {
+	*T
+	client.Object
+}](all []P, items []T) []P {
+	known := map[client.ObjectKey]bool{}
+	for _, o := range all {
+		known[client.ObjectKeyFromObject(o)] = true
+	}
+
+	for i := range items {
+		if o := P(&items[i]); !known[client.ObjectKeyFromObject(o)] {
+			all = append(all, o)
+		}
+	}
+
+	return all
+}
+
+// Known returns the workloads that have a finding, worst first. If Prometheus is configured, it adds
+// the workloads that the exporters report there.
+func (c *Cluster) Known(ctx context.Context) ([]*Workload, error) {
+	all, err := Findings(ctx, c.API, c.Namespace)
+	if err != nil || !c.Prometheus.IsKnown() {
+		return all, err
+	}
+	return c.addMetrics(ctx, all)
+}
+
+// List is like Known, but also returns what the findings leave out.
+func (c *Cluster) List(ctx context.Context) ([]*Workload, Coverage, error) {
+	stored, err := listFindings(ctx, c.API, c.Namespace, labels.Everything())
+	if err != nil {
+		return nil, Coverage{}, err
+	}
+
+	all := stored.summarize()
+	coverage := c.coverageOfList(ctx, c.readParts(ctx), stored, all)
+	if !c.Prometheus.IsKnown() {
+		return all, coverage, nil
+	}
+
+	all, err = c.addMetrics(ctx, all)
+	if coverage.IsGone() && errors.Is(err, errNoExporterSeries) {
+		return all, coverage, nil
+	}
+
+	coverage.hasSeries = true
+	return all, coverage, err
+}
+
+// errNoExporterSeries reports that Prometheus has no exporter metrics for any selected workload.
+var errNoExporterSeries = errors.New("the store has no series kernel_gossip_container_info; add --from prometheus to use cAdvisor's series instead")
+
+// addMetrics queries Prometheus for the exporter's metrics, and adds their values to the workloads.
+// If the error is errNoExporterSeries, the workloads are returned unchanged.
+func (c *Cluster) addMetrics(ctx context.Context, all []*Workload) ([]*Workload, error) {
+	api, err := c.connectPrometheus(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	found, err := api.Workloads(ctx, c.Prometheus.Cluster, c.Namespace, time.Now())
+	switch {
+	case err != nil:
+		return nil, c.prometheusError(err)
+	case len(found) == 0:
+		return all, errNoExporterSeries
+	}
+
+	for _, f := range found {
+		i := slices.IndexFunc(all, func(w *Workload) bool {
+			return w.Namespace == f.Namespace && strings.EqualFold(w.Kind, f.Kind) && w.Name == f.Name && w.Container == f.Container
+		})
+		if i < 0 {
+			added := summary.Summary{Namespace: f.Namespace, Kind: f.Kind, Name: f.Name, Container: f.Container}
+			all = append(all, &Workload{Summary: added})
+			i = len(all) - 1
+		}
+		all[i].TakeMetrics(f.Evidence, summary.Judgment{Finding: f.Finding, LimitFits: f.LimitFits, BudgetOff: f.BudgetOff})
+	}
+
+	slices.SortFunc(all, compare)
+	return all, nil
+}
+
+func compare(a, b *Workload) int { return summary.Compare(&a.Summary, &b.Summary) }

@@ -1,0 +1,174 @@
+package plugin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
+	"github.com/kernel-gossip/kernel-gossip/operator/why"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+	"github.com/kernel-gossip/kernel-gossip/plugin/output"
+	"github.com/kernel-gossip/kernel-gossip/plugin/source"
+	"github.com/kernel-gossip/kernel-gossip/plugin/timeparse"
+)
+
+// Question holds the flags of the why subcommand.
+type Question struct {
+	At     string
+	Length time.Duration
+}
+
+// span returns the time range that the flags --at and --for select.
+func (q *Question) span(now time.Time) (why.Span, error) {
+	if q.Length < 0 {
+		return why.Span{}, errors.New("--for must be positive")
+	}
+	if q.At == "" {
+		return why.Span{Start: now.Add(-cmp.Or(q.Length, 5*time.Minute)), End: now}, nil
+	}
+
+	start, end, err := timeparse.Range(q.At, now)
+	switch {
+	case errors.Is(err, timeparse.ErrFormat):
+		return why.Span{}, fmt.Errorf("--at %.80q is %w: want 14:03, 2026-03-01 14:03 or 2026-03-01T14:03:00Z", q.At, err)
+	case err != nil:
+		return why.Span{}, fmt.Errorf("--at %.80q: %w", q.At, err)
+	case end.IsZero() || q.Length > 0:
+		end = start.Add(cmp.Or(q.Length, time.Minute))
+	}
+
+	return why.Span{Start: start, End: end}, nil
+}
+
+// Why prints the short answer about the target, and what delayed the target in the time range.
+func (p Plugin) Why(ctx context.Context, t source.Target, flags Question, now time.Time) error {
+	span, err := flags.span(now)
+	if err != nil {
+		return err
+	}
+
+	q := why.Question{
+		Span:      span,
+		Namespace: p.Namespace,
+		Kind:      strings.ToLower(t.Kind),
+		Name:      t.Name,
+		Container: t.Container,
+	}
+
+	for _, known := range []string{"deployment", "statefulset", "daemonset", "cronjob", "job", "rollout", "pod", "node"} {
+		if source.IsKind(known, t.Kind) {
+			q.Kind = known
+		}
+	}
+
+	a := output.Why{Subject: q.Kind + "/" + q.Name, Zone: now.Location(), Past: flags.At != ""}
+	a.Answer, err = p.Explain(ctx, q)
+	if err != nil {
+		return err
+	}
+	if q.Kind != "node" {
+		p.addFindings(ctx, t, &a)
+	}
+
+	return p.Printer.Why(a)
+}
+
+// addFindings adds the current problem and the recommended limit of the target's workload to an answer.
+func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why) {
+	all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
+	found := t.Find(ctx, p.API, all)
+	if ref, ok := owner.ParseRef(a.Namespace, a.Workload); ok && len(found) == 0 { // The target is a pod.
+		found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
+	}
+
+	if a.Elsewhere || len(a.Causes) == 0 {
+		a.AlsoHarmed = findAlsoHarmed(a, all)
+	}
+
+	p.UpdateAdvice(ctx, found)
+	useWorkloadsLimit(&a.Answer, found)
+	source.NewLiveReader(p.API).DropOutdatedAdvice(ctx, &a.Answer)
+	if len(found) > 0 && found[0].Main() != nil {
+		a.Current = found[0] // the worst container
+		a.Current.OtherContainers = found[1:]
+		a.Current.Selected = t.Container != ""
+	}
+}
+
+// findAlsoHarmed returns the worst container of each other workload that was harmed in the answer's time range.
+func findAlsoHarmed(a *output.Why, all []*source.Workload) (harmed []*source.Workload) {
+	seen := map[string]bool{a.Subject: true, a.Workload: true}
+	for _, w := range all {
+		if !seen[w.Ref()] && w.Namespace == a.Namespace && wasHarmedIn(w, why.Span{Start: a.Start, End: a.End}) {
+			seen[w.Ref()] = true
+			harmed = append(harmed, w)
+		}
+	}
+	return harmed
+}
+
+// wasHarmedIn reports whether a container had measured harm in a time range.
+func wasHarmedIn(w *source.Workload, span why.Span) bool {
+	const detectionTime = 2 * time.Minute
+
+	return slices.ContainsFunc(w.Problems, func(p summary.Problem) bool {
+		beganLater := p.Since != nil && p.Since.After(span.End.Add(detectionTime))
+		endedEarlier := harm.IsPast(p.Impact) && p.Impact.LastSeen.Time.Before(span.Start)
+
+		return harm.IsHarm(p.Impact) && !p.Unverified && !beganLater && !endedEarlier
+	})
+}
+
+// useWorkloadsLimit replaces the CPU limit that the answer recommends for one pod. The workload's
+// recommendation is based on all replicas.
+func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
+	adviceIndex := slices.IndexFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit)
+	containerIndex := slices.IndexFunc(containers, func(w *source.Workload) bool {
+		if a.PodLimit != nil {
+			return w.PodLimit != nil
+		}
+		return w.Container == a.Container
+	})
+	if adviceIndex < 0 || containerIndex < 0 {
+		return
+	}
+
+	w := containers[containerIndex]
+	if w.Problem(summary.LimitTooHigh) != nil { // The throttling was rare enough for the week's budget.
+		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		return
+	}
+	if w.SetTo != "" {
+		a.Recommendations[adviceIndex] = *w.Advice()
+		return
+	}
+	if w.ChangedLimitCores != nil { // The short answer says that the limit has changed.
+		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		return
+	}
+
+	if len(w.Changes) == 0 {
+		return
+	}
+
+	lastChange := w.Changes[len(w.Changes)-1]
+	if lastChange.ObservedAt.After(a.Start) && raisesLimit(lastChange) {
+		// The pod ran with the old limit, and a rollout has since replaced it. Remove the
+		// advice, because advice based on the old limit could lower the current limit.
+		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		a.Summary += " Since then, " + workload.Summary(lastChange) + "."
+	}
+}
+
+// raisesLimit reports whether a change raises or removes a limit.
+func raisesLimit(c v1alpha1.WorkloadChange) bool {
+	return c.LimitCores == 0 || c.LimitCores > c.FromCores
+}
