@@ -37,9 +37,9 @@ func TestSyscallsOfProfiles(t *testing.T) {
 		counted, omitted []string
 		single           bool
 	}{
-		"no profile":                   {nil, []string{"read", "execve"}, []string{"setns"}, false},
-		"names replace the default":    {[]string{"--syscalls.names=futex"}, []string{"futex"}, []string{"read", "execve"}, false},
-		"production":                   {[]string{"--profile=production"}, []string{"clone", "execve", "mount", "setns"}, []string{"read", "futex"}, true},
+		"full":                         {[]string{"--profile=full"}, []string{"read", "execve"}, []string{"setns"}, false},
+		"names replace the default":    {[]string{"--profile=full", "--syscalls.names=futex"}, []string{"futex"}, []string{"read", "execve"}, false},
+		"the default is production":    {nil, []string{"clone", "execve", "mount", "setns"}, []string{"read", "futex"}, true},
 		"names add to production":      {[]string{"--profile=production", "--syscalls.names=futex,mount"}, []string{"clone", "mount", "futex"}, []string{"read"}, true},
 		"the collector's flag wins":    {[]string{"--profile=production", "--collector.syscalls"}, []string{"read"}, []string{"setns"}, false},
 		"security events on their own": {[]string{"--no-collector.syscalls"}, nil, nil, true},

@@ -150,6 +150,7 @@ func startExporter(t *testing.T, flags ...string) *instance {
 
 	e := &instance{t: t, url: "http://" + address}
 	e.cmd = exec.Command(path, append([]string{"--web.listen-address=" + address, "--kubernetes=off"}, flags...)...)
+	e.cmd.Env = append(os.Environ(), "KERNEL_GOSSIP_PROFILE=full") // The tests compare all metrics with the kernel.
 	e.cmd.Stderr, e.cmd.Stdout = &e.log, &e.log
 	require.NoError(t, e.cmd.Start())
 	t.Cleanup(e.stop)

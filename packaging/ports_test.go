@@ -22,18 +22,7 @@ listen() {
 	read -r < <(perl -MIO::Socket::IP -e '$| = 1; $s = IO::Socket::IP->new(LocalPort => $ARGV[0], LocalHost => $ARGV[1], Listen => 1) or die $@; print "\n"; sleep' "$1" "${2-0.0.0.0}")
 }
 select_port() { echo "KERNEL_GOSSIP_OPERATOR_PORT=$1" >/etc/default/kernel-gossip; }
-# install_released installs a package like the earlier releases, whose flags were conffiles.
-install_released() {
-	dpkg-deb --raw-extract new.deb old
-	mkdir -p old/etc
-	mv old/usr/share/kernel-gossip/default old/etc/default
-	sed -i s/:9956/:8080/ old/etc/default/*
-	printf '/etc/default/kernel-gossip-%s\n' exporter operator >old/DEBIAN/conffiles
-	sed -i 's/^Version: .*/Version: 0.1/' old/DEBIAN/control
-	rm old/DEBIAN/postinst old/DEBIAN/md5sums
-	dpkg-deb --build old old.deb
-	dpkg -i old.deb
-}
+install_on_8080() { select_port 8080; dpkg -i new.deb >/dev/null; rm /etc/default/kernel-gossip; }
 `
 
 func TestPorts(t *testing.T) {
@@ -48,17 +37,17 @@ func TestPorts(t *testing.T) {
 		isUpgrade    bool
 		says         string
 	}{
-		"without a setting":            {operator: 8080},
-		"with the guide's setting":     {before: "select_port 9956; listen 8080", operator: 9956},
+		"without a setting":            {operator: 9956},
+		"with a setting":               {before: "select_port 8080; listen 9956", operator: 8080},
 		"with a quoted setting":        {before: `select_port '"9100"'`, operator: 9100},
 		"with blanks":                  {before: "echo 'KERNEL_GOSSIP_OPERATOR_PORT = 9100' >/etc/default/kernel-gossip", operator: 9100},
 		"with export":                  {before: "echo 'export KERNEL_GOSSIP_OPERATOR_PORT=9100' >/etc/default/kernel-gossip", operator: 9100},
-		"beside an application":        {before: "listen 8080", operator: 9956, says: "Port 8080 is in use"},
-		"beside an IPv6 application":   {before: "listen 8080 ::", operator: 9956, says: "Port 8080 is in use"},
-		"with several ports in use":    {before: "listen 8080; listen 9956", operator: 9957, says: "Port 8080 is in use"},
-		"with the selected one in use": {before: "select_port 9956; listen 9956", operator: 9957, says: "Port 9956 is in use"},
+		"beside an application":        {before: "listen 9956", operator: 9957, says: "Port 9956 is in use"},
+		"beside an IPv6 application":   {before: "listen 9956 ::", operator: 9957, says: "Port 9956 is in use"},
+		"with several ports in use":    {before: "listen 9956; listen 9957", operator: 9958, says: "Port 9956 is in use"},
+		"with the selected one in use": {before: "select_port 8080; listen 8080", operator: 9956, says: "Port 8080 is in use"},
 		"with the exporter's in use": {
-			before: "select_port 9956; listen 9955", operator: 9956, exporterFlag: "--web.listen-address=:9957 ", says: "The exporter listens on port 9957",
+			before: "listen 9955", operator: 9956, exporterFlag: "--web.listen-address=:9957 ", says: "The exporter listens on port 9957",
 		},
 		"after a corrected setting": {
 			before: "select_port http; dpkg -i new.deb || select_port 9100", operator: 9100, says: "must be a port from 1024 to 65535",
@@ -68,11 +57,9 @@ func TestPorts(t *testing.T) {
 		},
 
 		// In an upgrade, the program that listens is the running operator.
-		"an upgrade from a release":   {isUpgrade: true, before: "install_released; listen 8080", operator: 8080},
-		"an upgrade with own flags":   {isUpgrade: true, before: "install_released; sed -i s/:8080/:7000/ /etc/default/kernel-gossip-*", operator: 7000},
-		"an upgrade with the setting": {isUpgrade: true, before: "install_released; select_port 9956", operator: 8080, says: "The operator keeps port 8080"},
-		"a later upgrade":             {isUpgrade: true, before: "listen 8080; dpkg -i new.deb >/dev/null; listen 9956", operator: 9956},
-		"a reinstallation":            {isUpgrade: true, before: "select_port 9956; dpkg -i new.deb; dpkg -r kernel-gossip", operator: 9956},
+		"an upgrade":                 {isUpgrade: true, before: "dpkg -i new.deb >/dev/null; listen 9956", operator: 9956},
+		"an upgrade keeps port 8080": {isUpgrade: true, before: "install_on_8080; listen 8080", operator: 8080},
+		"a reinstallation":           {isUpgrade: true, before: "install_on_8080; dpkg -r kernel-gossip", operator: 8080},
 	} {
 		t.Run(name, func(t *testing.T) {
 			script := portHelpers + c.before + `
@@ -90,7 +77,7 @@ dpkg --purge kernel-gossip
 				assert.Contains(t, string(out), fmt.Sprintf("and the operator on port %d.", c.operator))
 			}
 			if c.says == "" {
-				assert.NotRegexp(t, `(?m)^kernel-gossip: (Port|To|The operator keeps)`, string(out))
+				assert.NotRegexp(t, `(?m)^kernel-gossip: (Port|To)`, string(out))
 			}
 			assert.Contains(t, string(out), c.says)
 		})

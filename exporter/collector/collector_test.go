@@ -281,7 +281,7 @@ func TestSeriesPerContainer(t *testing.T) {
 	snap.Containers[0].WaitIsHarmless = false // only while threads mostly wait for each other
 	snap.Containers[0].Denied = &bpf.Histogram{}
 	snap.Containers[0].Reported = snap.Containers[0].Reported[:1] // the metrics API is queried only if enabled
-	series := strings.Count(scrape(t, set(snap, selection())), `container="cart"`)
+	series := strings.Count(scrape(t, set(snap, selection("--profile=full"))), `container="cart"`)
 	t.Logf("%d series per container", series)
 	assert.LessOrEqual(t, series, budget)
 	assert.Greater(t, series, 30, "the fixture has all measurements")

@@ -49,8 +49,8 @@ func TestLeanProfile(t *testing.T) {
 }
 
 func TestProductionProfile(t *testing.T) {
-	production := selection("--profile=production")
-	assert.Equal(t, selection().Probes(), production.Probes(), "all findings need all probes")
+	production := selection()
+	assert.Equal(t, selection("--profile=full").Probes(), production.Probes(), "all findings need all probes")
 	got := gather(t, set(fixture(), production))
 	for _, metric := range []string{
 		"cpu_throttle_ratio", "cpu_gap_cores", "cpu_runqueue_wait_seconds_sum", "syscalls_total", "security_events_total",
@@ -82,7 +82,7 @@ func TestMetricsOfProfilesExist(t *testing.T) {
 }
 
 func TestDescribeKnowsWhatProfilesOmit(t *testing.T) {
-	full := gather(t, set(fixture(), selection()))
+	full := gather(t, set(fixture(), selection("--profile=full")))
 	for _, name := range []string{"production", "lean"} {
 		got := gather(t, set(fixture(), selection("--profile="+name)))
 		for _, m := range Describe() {
@@ -95,9 +95,9 @@ func TestDescribeKnowsWhatProfilesOmit(t *testing.T) {
 }
 
 func TestProfileFromTheEnvironment(t *testing.T) {
-	t.Setenv("KERNEL_GOSSIP_PROFILE", "production")
-	assert.False(t, selection().AllSyscalls())
-	assert.True(t, selection("--profile=full").AllSyscalls(), "the flag overrides the variable")
+	t.Setenv("KERNEL_GOSSIP_PROFILE", "full")
+	assert.True(t, selection().AllSyscalls())
+	assert.False(t, selection("--profile=production").AllSyscalls(), "the flag overrides the variable")
 }
 
 func TestLeanProfileKeepsTheRequestsOfHarmedServers(t *testing.T) {

@@ -1,9 +1,8 @@
-# The exporter, and Prometheus with the recommended rules, for one machine with Docker.
+# The exporter, and Prometheus with the rules, for one machine with Docker.
 services:
   exporter:
     image: ghcr.io/kernel-gossip/kernel-gossip-exporter:v0.1.0
     build: {context: ../.., dockerfile: deploy/Dockerfile.exporter} # if the image can't be pulled
-    command: [--profile=production]
     restart: unless-stopped
     # CAP_BPF loads programs and creates maps. CAP_PERFMON attaches the programs and lets them read kernel memory.
     # Docker 20 knows neither, and needs SYS_ADMIN instead.

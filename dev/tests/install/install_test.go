@@ -132,7 +132,6 @@ func elsewhere() map[string]string {
 		"make run-sample":                       readme,
 		"curl -s localhost:9955":                readme,
 		"docker compose":                        systemd,
-		"echo KERNEL_GOSSIP_":                   systemd,
 		"sudo kernel-gossip-exporter":           systemd,
 		"systemctl status":                      systemd,
 		"sudo apt purge":                        systemd,

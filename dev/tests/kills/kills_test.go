@@ -43,7 +43,7 @@ func TestKilledAtRandom(t *testing.T) {
 	store := t.TempDir()
 	operator := programtest.Start(t, programtest.Build(t, "cmd/kernel-gossip-operator"), "--store.directory="+store, "--whisper.max-per-namespace=0")
 	binary := programtest.Build(t, "cmd/kernel-gossip-exporter")
-	flags := []string{"--kubernetes=off", "--node-name=" + node, "--whisper.url=" + operator.URL, "--syscalls.names=getppid", "--throttle.window=10s"}
+	flags := []string{"--kubernetes=off", "--profile=full", "--node-name=" + node, "--whisper.url=" + operator.URL, "--syscalls.names=getppid", "--throttle.window=10s"}
 	exporter := programtest.Start(t, binary, flags...)
 	probes := attached(t, exporter)
 	restart := func(p *program.Program) {

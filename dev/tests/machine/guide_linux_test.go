@@ -71,7 +71,7 @@ func (m *machine) follow(t *testing.T, heading string, prefixes ...string) (outp
 
 func (m *machine) install(t *testing.T) {
 	t.Helper()
-	output := m.follow(t, heading, "echo KERNEL_GOSSIP_", "sudo apt install ./bin/")
+	output := m.follow(t, heading, "sudo apt install ./bin/")
 	assert.Contains(t, output, "The exporter listens on port 9955, and the operator on port 9956")
 
 	m.run(t, "retry curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:9956/-/ready")
@@ -116,7 +116,7 @@ func (m *machine) testMetrics(t *testing.T) {
 	assert.Contains(t, output, "throttle counters", "doctor")
 	assert.Contains(t, output, "web.service", "top")
 
-	// The default profile has no series about system calls.
+	// Only the profile production counts clone by name.
 	m.run(t, `retry query 'kernel_gossip_syscalls_total{syscall="clone"}'`)
 
 	m.run(t, `systemd-run --unit=busy --property=CPUQuota=10% sh -c 'while :; do :; done'
@@ -156,7 +156,7 @@ func (m *machine) testCompose(t *testing.T) {
 	assert.Contains(t, m.run(t, "curl -fsS http://127.0.0.1:9090/api/v1/rules"), harmful)
 
 	// An exporter with Docker's defaults says what to change, even if it measures its own limit.
-	log := m.run(t, `docker run -d --name=defaults --cpus=1 -p 127.0.0.1:9000:9955 exporter --profile=production
+	log := m.run(t, `docker run -d --name=defaults --cpus=1 -p 127.0.0.1:9000:9955 exporter
 		is_blind() { curl -fs http://127.0.0.1:9000/metrics | grep -x 'kernel_gossip_exporter_cgroups_hidden 1'; }
 		retry is_blind
 		docker logs defaults 2>&1`)
