@@ -35,7 +35,7 @@ func TestArgoCD(t *testing.T) {
 
 	for i, earlier := range []struct{ commit, syncOption string }{
 		{unprotectedRelease, "ServerSideApply=true"},
-		{releases.Latest, "ServerSideApply=false"},
+		{releases.Baseline, "ServerSideApply=false"},
 	} {
 		t.Log("an upgrade in shared namespaces from", earlier)
 		earlierVersion := fmt.Sprint("0.0.", i)

@@ -34,8 +34,8 @@ func TestHelm3(t *testing.T) {
 	c.addMonitoringCRDs()
 	const recommended = "--values=" + dir + "/" + recommendedFile
 
-	t.Log("an upgrade from the latest release, and its rollback")
-	c.must("install", Release, released(t, releases.Latest), "--create-namespace", recommended, "--set=priorityClass.value=7")
+	t.Log("an upgrade from the baseline, and its rollback")
+	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", recommended, "--set=priorityClass.value=7")
 	c.addForeignObjects(Namespace, nodes)
 	installed := c.listWorkloads()
 

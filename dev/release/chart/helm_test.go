@@ -115,20 +115,14 @@ func objects(t *testing.T, text string) map[string]any {
 	return found
 }
 
-// TestLife upgrades from the first release's chart to the current chart, uninstalls it, and
+// TestLife upgrades from the baseline's chart to the current chart, uninstalls it, and
 // installs it again.
 func TestLife(t *testing.T) {
 	t.Parallel()
 	c := start(t)
 	const crd = "crd/kernelwhispers.kernel-gossip.dev"
-	column := func() string {
-		return c.kubectl("", "get", crd, "-o", "jsonpath={.spec.versions[0].additionalPrinterColumns[*].name}")
-	}
 
-	notes := c.must("install", Release, released(t, releases.Oldest), "--create-namespace")
-	assert.Contains(t, notes, "kubectl get kernelwhispers -A")
-	assert.Contains(t, notes, "kubectl -n kernel-gossip-node port-forward daemonset/kernel-gossip-exporter 9955")
-	require.NotContains(t, column(), "Summary", "the first release's CRD")
+	c.must("install", Release, released(t, releases.Baseline), "--create-namespace")
 	c.kubectl("", "wait", crd, "--for=condition=Established", "--timeout=30s")
 	c.kubectl("", "create", "namespace", "shop")
 	c.kubectl(`apiVersion: kernel-gossip.dev/v1alpha1
@@ -143,10 +137,8 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 		require.Contains(t, []int{0, 2}, n, "both or none: %s", args)
 		return n == 2
 	}
-	notes = c.must("upgrade", Release, dir)
-	assert.False(t, requiresToken(), "after an upgrade, senders without a token still work")
-	assert.Contains(t, notes, "--set token.required=true")
-	assert.Contains(t, column(), "Summary", "an upgrade brings the new CRD")
+	c.must("upgrade", Release, dir)
+	assert.True(t, requiresToken(), "the baseline required tokens")
 	assert.Equal(t, "web-0", c.kubectl("", "-n", "shop", "get", "kw", "web-0-kw", "-o", "jsonpath={.spec.podName}"))
 
 	generation := func() string {
@@ -171,10 +163,6 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 			"replace", "--raw", "/api/v1/namespaces/kernel-gossip-node/finalize", "-f", "-")
 	}
 	deleteNamespace()
-	c.must("install", Release, released(t, "96d6e36"))
-	c.must("upgrade", Release, dir, "--reset-then-reuse-values")
-	assert.False(t, requiresToken(), "an upgrade from the second release requires no token either")
-	c.must("uninstall", Release)
 	c.must("install", Release, dir)
 	assert.True(t, requiresToken(), "a new installation requires tokens")
 	c.must("upgrade", Release, dir)

@@ -1,8 +1,5 @@
-// Package releases has the commits from which the tests upgrade.
+// Package releases has the commit from which the tests upgrade.
 package releases
 
-// The commits of the oldest and the latest release.
-const (
-	Oldest = "3c5cdba"
-	Latest = "e7185f16"
-)
+// Baseline is the only commit from which an upgrade is supported.
+const Baseline = "c8c4e12b"

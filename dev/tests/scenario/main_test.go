@@ -16,6 +16,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/stages"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/vmnode"
 )
@@ -42,9 +43,9 @@ var (
 // preparedEnv.
 var prepared struct {
 	Bin      cluster.Binaries
-	Guest    *vmnode.Parts     // nil if no scenario needs the virtual machine
-	Releases map[string]string // directories of the earlier releases, by commit
-	SyslogNG string            // its directory, if the scenario unseenWorkloads runs
+	Guest    *vmnode.Parts // nil if no scenario needs the virtual machine
+	Baseline string        // directory of the programs from which the tests upgrade
+	SyslogNG string        // its directory, if the scenario unseenWorkloads runs
 }
 
 const preparedEnv = "KERNEL_GOSSIP_PREPARED"
@@ -101,12 +102,9 @@ func isolate() (err error) {
 		}
 	}
 	say("building the product and the workload")
-	prepared.Releases = map[string]string{}
-	for _, commit := range upgradedReleases {
-		if selected(upgradeFrom(commit)) {
-			if prepared.Releases[commit], err = program.BuildServers(ctx, os.Stderr, "release", commit); err != nil {
-				say("%v", err) // Only the upgrade scenario for this release fails.
-			}
+	if selected(upgradeScenario) {
+		if prepared.Baseline, err = program.BuildServers(ctx, os.Stderr, "release", releases.Baseline); err != nil {
+			say("%v", err) // Only the upgrade scenario fails.
 		}
 	}
 	value, err := json.Marshal(prepared)

@@ -136,5 +136,5 @@ var plan = []stage{{
 	},
 }, {
 	installation: fromManifests, // This stage must be the last, because it deletes the objects of the Helm release.
-	inOrder:      upgrades(),
+	inOrder:      []scenario{{upgradeScenario, testUpgrade}},
 }}

@@ -19,25 +19,17 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-var upgradedReleases = []string{releases.Oldest, releases.Latest}
-
-func upgradeFrom(commit string) string { return "an upgrade from " + commit + " loses no event" }
-
-func upgrades() (all []scenario) {
-	for _, commit := range upgradedReleases {
-		all = append(all, scenario{upgradeFrom(commit), func(t *testing.T, e *env) { testUpgrade(t, e, commit) }})
-	}
-	return all
-}
+const upgradeScenario = "an upgrade from " + releases.Baseline + " loses no event"
 
 func tagged(text, commit string) string { return strings.ReplaceAll(text, ":dev", ":"+commit) }
 
-// testUpgrade replaces the installation with an earlier release, and then upgrades it to the
+// testUpgrade replaces the installation with the baseline, and then upgrades it to the
 // current version. Each version is installed from the manifests that were rendered from that
 // version's chart.
-func testUpgrade(t *testing.T, e *env, commit string) {
+func testUpgrade(t *testing.T, e *env) {
+	const commit = releases.Baseline
 	e = e.in(t, "from-"+commit)
-	dir := prepared.Releases[commit]
+	dir := prepared.Baseline
 	require.NotEmpty(t, dir, "the release could not be built")
 	for _, image := range images(dir, false)[:2] { // exporter and operator
 		image.Reference = tagged(image.Reference, commit)
