@@ -70,15 +70,10 @@ func loadKubeconfig(paths, source string) (*rest.Config, error) {
 	return config, nil
 }
 
-func (o *options) openKubernetes(client *pods.APIClient) (*pods.Informer, []reported.Source, error) {
+func (o *options) openKubernetes(client *pods.APIClient, kubelet *reported.Kubelet) (*pods.Informer, []reported.Source, error) {
 	informer, err := pods.New(client.Pods(), o.node, o.log)
 	if err != nil {
 		return nil, nil, fmt.Errorf("watching this node's pods: %w", err)
-	}
-
-	kubelet, err := o.openKubelet(client)
-	if err != nil {
-		return nil, nil, err
 	}
 
 	sources := []reported.Source{kubelet}

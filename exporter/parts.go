@@ -78,10 +78,15 @@ func openParts(ctx context.Context, o *options, report func(event.Event)) (_ *pa
 		cfg.Tracer = p.tracer
 	}
 
-	if client == nil {
-		cfg.Emulation = reported.NewEmulation()
-	} else {
-		p.informer, p.reporters, err = o.openKubernetes(client)
+	cfg.Emulation = reported.NewEmulation()
+	if client != nil {
+		kubelet, err := o.openKubelet(client)
+		if err != nil {
+			return nil, err
+		}
+		cfg.KubeletFails = kubelet.Failing
+
+		p.informer, p.reporters, err = o.openKubernetes(client, kubelet)
 		if err != nil {
 			return nil, err
 		}

@@ -2,7 +2,7 @@ package collector
 
 func newGap(m *families) update {
 	reported := m.perContainer(gauge, "cpu_reported_cores",
-		"CPU usage in cores as the source reports it: the value in kubectl top, or its emulation outside Kubernetes.", "source")
+		"CPU usage in cores as the source reports it: the value in kubectl top, or its emulation if no kubelet can be read.", "source")
 	age := m.perContainer(gauge, "cpu_reported_age_seconds",
 		"Age of the reported CPU usage in seconds: time since the end of its averaging window.", "source")
 	gap := m.perContainer(gauge, "cpu_gap_cores",

@@ -319,12 +319,15 @@ func (c Config) examineKubelet(ctx context.Context, client *pods.APIClient) find
 		err = kubelet.Check(ctx)
 	}
 
+	if reported.IsUnverified(err) {
+		return finding{What: "kubelet", OK: true, How: "its certificate can't be verified, so the reported CPU usage is emulated"}
+	}
 	if err != nil {
 		return finding{
 			What: "kubelet",
 			How:  err.Error(),
-			Lost: "cpu_reported_cores and cpu_gap_cores{kind=\"accounting\"}",
-			Fix:  "Allow the service account to get nodes/metrics, and set --kubelet.ca-file or --kubelet.insecure-skip-verify.",
+			Lost: "the exact values of kubectl top; the reported CPU usage is emulated",
+			Fix:  "Make sure that the kubelet is reachable, and that the service account may get nodes and nodes/metrics.",
 		}
 	}
 

@@ -15,8 +15,8 @@ const (
 	emulationKeep = 2 * time.Minute
 )
 
-// Emulation computes the values that `kubectl top` would show if this machine were a Kubernetes
-// node. It takes two readings of the cumulative CPU counter at 15 s steps of the wall clock, and
+// Emulation computes the values that `kubectl top` would show, if no kubelet can be
+// read. It takes two readings of the cumulative CPU counter at 15 s steps of the wall clock, and
 // divides their difference by the time between them. The value stays the same until the next step.
 // The sampler supplies the readings. Emulation is not safe for concurrent use.
 //

@@ -3,6 +3,7 @@ package reported
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -136,6 +137,12 @@ func NodeURL(nodes Nodes, nodeName string) func(context.Context) (string, error)
 // Check polls once and returns the error, if any. It must not be called while Run is running.
 func (k *Kubelet) Check(ctx context.Context) error { return k.poll(ctx) }
 
+// IsUnverified reports whether a poll failed because of the kubelet's certificate. No token was sent then.
+func IsUnverified(err error) bool {
+	var unverified *tls.CertificateVerificationError
+	return errors.As(err, &unverified)
+}
+
 func (k *Kubelet) fetchUsages(ctx context.Context) (map[target]Usage, error) {
 	ctx, cancel := context.WithTimeout(ctx, k.timeout)
 	defer cancel()
@@ -168,6 +175,9 @@ func (k *Kubelet) fetchPoints(ctx context.Context, endpoint string) (map[target]
 	req.Header.Set("Accept", "text/plain;version=0.0.4")
 	requestedAt := time.Now()
 	resp, err := k.client.Do(req)
+	if IsUnverified(err) {
+		return nil, pollError{resultUnverified, fmt.Errorf("querying the kubelet: %w", err)}
+	}
 	if err != nil {
 		return nil, pollError{"request", fmt.Errorf("querying the kubelet: %w", err)}
 	}

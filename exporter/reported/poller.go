@@ -34,6 +34,7 @@ type poller struct {
 	mu          sync.RWMutex
 	lastSuccess time.Time // time of the last successful poll
 	usages      map[target]Usage
+	failing     bool // the last poll failed
 }
 
 var _ prometheus.Collector = (*poller)(nil)
@@ -47,7 +48,11 @@ type pollError struct {
 func (e pollError) Error() string { return e.err.Error() }
 func (e pollError) Unwrap() error { return e.err }
 
-const resultSuccess = "success"
+const (
+	resultSuccess = "success"
+	// resultUnverified is normal on kubeadm and kind, whose kubelets sign their own certificates.
+	resultUnverified = "unverified"
+)
 
 // resultOf returns the poll counter's label "result" for an error. An error without a reason counts as
 // "request".
@@ -61,7 +66,7 @@ func resultOf(err error) string {
 
 // pollResults returns the values of the poll counter's label "result": success, and each kind of failure.
 func pollResults() []string {
-	return []string{resultSuccess, "resolve", "request", "denied", "status", "too_large", "parse"}
+	return []string{resultSuccess, resultUnverified, "resolve", "request", "denied", "status", "too_large", "parse"}
 }
 
 func newPoller(source string, interval time.Duration, log *slog.Logger) *poller {
@@ -100,14 +105,23 @@ func (p *poller) Usage(key Key) (Usage, bool) {
 	return u, ok
 }
 
+// Failing reports whether the last poll failed.
+func (p *poller) Failing() bool {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	return p.failing
+}
+
 func (p *poller) poll(ctx context.Context) error {
 	usages, err := p.fetch(ctx)
-	if err != nil {
-		return err
-	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
+	p.failing = err != nil
+	if err != nil {
+		return err
+	}
 
 	p.usages = usages
 	p.lastSuccess = time.Now()
@@ -145,8 +159,13 @@ func (p *poller) Run(ctx context.Context) error {
 		case err == nil && lastFailure != "":
 			p.log.Info("The reported CPU usage can be read again")
 			lastFailure = ""
+		case reason == resultUnverified:
+			if lastFailure != reason {
+				p.log.Info("The kubelet's certificate can't be verified; the reported CPU usage is emulated", "err", err)
+			}
+			lastFailure = reason
 		case err != nil && (lastFailure != reason || time.Since(loggedAt) >= errorLogInterval):
-			p.log.Error("Failed to read the reported CPU usage; the metrics for reported usage and for the gap are absent until a read succeeds",
+			p.log.Error("Failed to read the reported CPU usage; it is emulated unless another source has it",
 				"reason", reason, "err", err)
 			lastFailure = reason
 			loggedAt = time.Now()

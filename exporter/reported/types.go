@@ -11,7 +11,7 @@ import (
 const (
 	SourceKubelet   = "kubelet"             // the node's own kubelet
 	SourceMetrics   = "metrics-api"         // metrics.k8s.io
-	SourceEmulation = "emulated-15s-window" // off-cluster, from the kernel's counters
+	SourceEmulation = "emulated-15s-window" // without a kubelet, from the kernel's counters
 )
 
 // Key identifies a container in the same way as the source of the reported usage does. In a

@@ -21,11 +21,11 @@ func (s *Sampler) joinReported(st *state, now time.Time, elapsed time.Duration) 
 			usages = append(usages, u)
 		}
 	}
-	if s.Emulation != nil {
+	if s.Emulation != nil && (s.KubeletFails == nil || s.KubeletFails()) {
 		if st.out.CPU != nil && st.out.CPU.HasUsage {
 			s.Emulation.Observe(key, st.out.CPU.At, st.out.CPU.Usage)
 		}
-		if u, ok := s.Emulation.Usage(key); ok {
+		if u, ok := s.Emulation.Usage(key); ok && len(usages) == 0 {
 			usages = append(usages, u)
 		}
 	}

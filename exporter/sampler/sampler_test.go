@@ -380,6 +380,31 @@ func TestWallClockStepsDoNotBreakWindows(t *testing.T) {
 	assert.InDelta(t, 0.1, *c.Gap.Accounting, 1e-9)
 }
 
+func TestUsageIsEmulatedOnlyWhileTheKubeletFails(t *testing.T) {
+	m := newMachine()
+	m.group(7, "/a")
+	fails := false
+	s := m.sampler(Config{Emulation: reported.NewEmulation(), KubeletFails: func() bool { return fails }})
+	afterAMinute := func() (c Container) {
+		for range 60 {
+			m.run(7, 0.5, 10, 5)
+			c = find(t, s.next(), "/a")
+		}
+		return c
+	}
+
+	assert.Empty(t, afterAMinute().Reported)
+
+	fails = true
+	usages := afterAMinute().Reported
+	require.Len(t, usages, 1)
+	assert.Equal(t, reported.SourceEmulation, usages[0].Source)
+	assert.InDelta(t, 0.5, usages[0].Cores, 1e-6)
+
+	fails = false
+	assert.Empty(t, afterAMinute().Reported)
+}
+
 // The emulated usage is computed from the sampler's own readings, so its accounting gap is zero.
 func TestEmulationAgreesWithTheKernel(t *testing.T) {
 	m := newMachine()

@@ -119,7 +119,7 @@ type common struct {
 	At       time.Time // zero before the first sample
 	Window   string    // the trailing window over which the ratios are computed
 	Probes   []bpf.Status
-	Emulated bool // outside Kubernetes, the reported usage is emulated
+	Emulated bool // no kubelet can be read, so the reported usage is emulated
 }
 
 type listView struct {
