@@ -62,8 +62,9 @@ type options struct {
 	whisper   whisper.Config
 	allowFile string
 
-	requireToken     bool
-	metricsNeedToken bool
+	requireToken        bool
+	metricsNeedToken    bool
+	metricsNeedTokenSet bool // the user set --web.require-token-for-metrics
 
 	top          *view.TopOptions
 	doctorJSON   bool
@@ -96,8 +97,11 @@ func (o *options) addWebFlags(app *kingpin.Application) {
 	o.web = kingpinflag.AddFlags(app, ":9955")
 	app.Flag("web.telemetry-path", "Path under which metrics are exposed.").Default("/metrics").StringVar(&o.metricsPath)
 	app.Flag("web.enable-pprof", "Serve profiles under /debug/pprof/.").BoolVar(&o.pprof)
-	app.Flag("web.require-token", "Show a container only to users who have permission to get its pod. With ?namespace=NAME, permission in that namespace is enough. Users send a bearer token or use kubectl port-forward. Metrics need no token.").BoolVar(&o.requireToken)
-	app.Flag("web.require-token-for-metrics", "With --web.require-token, also require a token for metrics. The token's user must have the ClusterRole kernel-gossip-metrics.").BoolVar(&o.metricsNeedToken)
+	app.Flag("web.require-token", "In a cluster, show a container only to users who may get its pod. They send a bearer token or use kubectl port-forward. With ?namespace=NAME, permission in that namespace is enough. "+
+		"Outside of a cluster, serve pages and records only to this machine. With --no-web.require-token, anyone can read everything.").
+		Default("true").BoolVar(&o.requireToken)
+	app.Flag("web.require-token-for-metrics", "In a cluster and with --web.require-token, also require a token for metrics. The token's user needs the ClusterRole kernel-gossip-metrics.").
+		Default("true").IsSetByUser(&o.metricsNeedTokenSet).BoolVar(&o.metricsNeedToken)
 }
 
 func (o *options) addMeasurementFlags(app *kingpin.Application) {

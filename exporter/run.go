@@ -40,6 +40,15 @@ func runExporter(ctx context.Context, o *options) error {
 		runtime.MemProfileRate = 0 // the memory profiler's tables take a megabyte
 	}
 
+	reviewer, err := o.newReviewer()
+	if err != nil {
+		return err
+	}
+	access, err := o.newGuard(reviewer)
+	if err != nil {
+		return err
+	}
+
 	sender, err := o.newSender()
 	if err != nil {
 		return err
@@ -63,7 +72,6 @@ func runExporter(ctx context.Context, o *options) error {
 
 	registry := newOwnRegistry(p, sender)
 	records := record.New(o.node)
-	pages := http.NewServeMux()
 	landing, err := view.NewPage(ctx, view.PageConfig{
 		Snapshot:    p.sampler.Snapshot,
 		Record:      records.Record,
@@ -77,14 +85,8 @@ func runExporter(ctx context.Context, o *options) error {
 		return err
 	}
 
-	pages.Handle("/", landing)
-	pages.Handle("GET "+event.PathRecord, records)
 	containers := collector.New(o.collectors, p.sampler.Snapshot, time.Now, o.log)
-	handler, err := o.newHandler(p, registry, containers.Since, pages)
-	if err != nil {
-		return err
-	}
-	handler, err = o.withAuthentication(handler)
+	handler, err := o.newHandler(p, access, content{registry: registry, containers: containers.Since, pages: landing, records: records})
 	if err != nil {
 		return err
 	}

@@ -16,8 +16,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/exporter/record"
-	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 )
 
@@ -42,63 +40,6 @@ func defaultServerLimits() serverLimits {
 		idle:        2 * time.Minute,
 		headerBytes: 16 << 10,
 	}
-}
-
-// withAuthentication requires a token for pages about containers if --web.require-token is set.
-func (o *options) withAuthentication(next http.Handler) (http.Handler, error) {
-	if !o.requireToken {
-		return next, nil
-	}
-
-	client, err := o.kubernetesClient()
-	if err != nil {
-		return nil, err
-	}
-	if client == nil {
-		return nil, errors.New("--web.require-token needs Kubernetes to verify tokens; outside Kubernetes, use basic_auth_users in --web.config.file")
-	}
-
-	return o.withPermissionCheck(identity.Readers{Reviewer: identity.NewReviewer(client.REST()), Logger: o.log}, next), nil
-}
-
-// withPermissionCheck checks the client's permissions for all paths except health checks and static
-// files. Metrics are checked only with --web.require-token-for-metrics. If the query parameter
-// "namespace" is set, a page shows only that namespace, so permission in that namespace is enough.
-func (o *options) withPermissionCheck(readers identity.Readers, next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		namespace := ""
-		switch r.URL.Path {
-		case o.metricsPath:
-			if !o.metricsNeedToken || readers.AllowMetrics(w, r) {
-				next.ServeHTTP(w, r)
-			}
-			return
-		case "/-/healthy", "/-/ready", "/page.css", "/page.js":
-			next.ServeHTTP(w, r)
-			return
-		case "/", "/container", event.PathRecord:
-			namespace = r.URL.Query().Get("namespace")
-		}
-
-		// Allow and Identify write the error response themselves.
-		if !readers.Allow(w, r, namespace) {
-			return
-		}
-
-		// A container's recorded history shows which other pods used its CPUs. Hide the pods of other
-		// namespaces, unless the user may see all namespaces.
-		if r.URL.Path == event.PathRecord && namespace != "" {
-			reader := readers.Identify(w, r)
-			if reader == nil {
-				return
-			}
-			if seesAllNamespaces, err := reader.Sees(r.Context(), ""); err != nil || !seesAllNamespaces {
-				r = record.Only(r, namespace)
-			}
-		}
-
-		next.ServeHTTP(w, r)
-	})
 }
 
 // newServer returns a server that applies the given limits to every request. There are two
@@ -152,7 +93,57 @@ func (l scrapeErrors) Println(v ...any) {
 	l.log.Error("A scrape is incomplete", "err", message)
 }
 
-func (o *options) newHandler(p *parts, registry *prometheus.Registry, containers containerMetrics, landing http.Handler) (http.Handler, error) {
+// content is what the exporter serves.
+type content struct {
+	registry       *prometheus.Registry
+	containers     containerMetrics
+	pages, records http.Handler
+}
+
+func (o *options) newHandler(p *parts, g guard, c content) (http.Handler, error) {
+	routes, err := o.routes(p, g, c)
+	if err != nil {
+		return nil, err
+	}
+
+	mux := http.NewServeMux()
+	for pattern, handler := range routes {
+		mux.Handle(pattern, handler)
+	}
+
+	return mux, nil
+}
+
+// routes returns the handlers by their patterns, each with its permission check.
+func (o *options) routes(p *parts, g guard, c content) (map[string]http.Handler, error) {
+	scrapes, err := o.newScrapeHandler(p, c)
+	if err != nil {
+		return nil, err
+	}
+
+	routes := map[string]http.Handler{
+		"GET /{$}":                g.forNamespace(c.pages),
+		"GET /container":          g.forNamespace(c.pages),
+		"GET /page.css":           c.pages,
+		"GET /page.js":            c.pages,
+		"GET " + event.PathRecord: g.forNamespace(g.hidingNeighbors(c.records)),
+		"GET /-/healthy":          http.HandlerFunc(serveHealthy),
+		"GET /-/ready":            http.HandlerFunc(p.serveReady),
+	}
+	routes[o.metricsPath] = g.forScrapers(scrapes)
+
+	if o.pprof {
+		routes[pprofPath] = g.forAllNamespaces(http.HandlerFunc(pprof.Index))
+		routes[pprofPath+"cmdline"] = g.forAllNamespaces(http.HandlerFunc(pprof.Cmdline))
+		routes[pprofPath+"profile"] = g.forAllNamespaces(http.HandlerFunc(pprof.Profile))
+		routes[pprofPath+"symbol"] = g.forAllNamespaces(http.HandlerFunc(pprof.Symbol))
+		routes[pprofPath+"trace"] = g.forAllNamespaces(http.HandlerFunc(pprof.Trace))
+	}
+
+	return routes, nil
+}
+
+func (o *options) newScrapeHandler(p *parts, c content) (http.Handler, error) {
 	// Prometheus requests gzip. Use gzhttp, because the compression in client_golang takes as long
 	// as the rest of the scrape.
 	compressed, err := gzhttp.NewWrapper(gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.EnableZstd(false))
@@ -160,44 +151,33 @@ func (o *options) newHandler(p *parts, registry *prometheus.Registry, containers
 		return nil, fmt.Errorf("setting up compression: %w", err)
 	}
 
-	mux := http.NewServeMux()
-	mux.Handle("/", landing)
-
 	lastScrape := newLastScrape()
-	registry.MustRegister(lastScrape)
-	mux.Handle(o.metricsPath, observeScrapes(lastScrape, compressed(&scrapeHandler{
+	c.registry.MustRegister(lastScrape)
+
+	return observeScrapes(lastScrape, compressed(&scrapeHandler{
 		snapshot:   p.sampler.Snapshot,
-		containers: containers,
+		containers: c.containers,
 		inFlight:   make(chan struct{}, maxScrapes),
 		errorLog:   scrapeErrors{o.log},
-		ownMetrics: promhttp.HandlerFor(registry, promhttp.HandlerOpts{
+		ownMetrics: promhttp.HandlerFor(c.registry, promhttp.HandlerOpts{
 			ErrorLog:           scrapeErrors{o.log},
 			ErrorHandling:      promhttp.ContinueOnError,
-			Registry:           registry,
+			Registry:           c.registry,
 			DisableCompression: true,
 		}),
-	})))
+	})), nil
+}
 
-	mux.HandleFunc("/-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
-	mux.HandleFunc("/-/ready", func(w http.ResponseWriter, _ *http.Request) {
-		if why := p.whyNotReady(time.Now()); why != "" {
-			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
-			return
-		}
+func serveHealthy(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") }
 
-		if fault := p.findFault(); fault != "" {
-			w.Header().Set(installation.FaultHeader, string(fault))
-		}
-		fmt.Fprintln(w, "ready")
-	})
-
-	if o.pprof {
-		mux.HandleFunc(pprofPath, pprof.Index)
-		mux.HandleFunc(pprofPath+"cmdline", pprof.Cmdline)
-		mux.HandleFunc(pprofPath+"profile", pprof.Profile)
-		mux.HandleFunc(pprofPath+"symbol", pprof.Symbol)
-		mux.HandleFunc(pprofPath+"trace", pprof.Trace)
+func (p *parts) serveReady(w http.ResponseWriter, _ *http.Request) {
+	if why := p.whyNotReady(time.Now()); why != "" {
+		http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
+		return
 	}
 
-	return mux, nil
+	if fault := p.findFault(); fault != "" {
+		w.Header().Set(installation.FaultHeader, string(fault))
+	}
+	fmt.Fprintln(w, "ready")
 }

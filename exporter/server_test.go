@@ -24,8 +24,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/doctor"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/view"
-	"github.com/kernel-gossip/kernel-gossip/internal/identity"
-	"github.com/kernel-gossip/kernel-gossip/internal/identity/identitytest"
 )
 
 // realServer returns the exporter's server, which serves one fixed sample. It also returns a
@@ -39,7 +37,7 @@ func realServer(t *testing.T, registry *prometheus.Registry) (*http.Server, <-ch
 	landing, err := view.NewPage(t.Context(), view.PageConfig{Snapshot: func() *sampler.Snapshot { return snap }, MetricsPath: "/metrics", Log: log})
 	require.NoError(t, err)
 	o := &options{metricsPath: "/metrics", log: log, pprof: true}
-	real, err := o.newHandler(&parts{sampler: s}, registry, noContainers, landing)
+	real, err := o.newHandler(&parts{sampler: s}, guard{}, content{registry: registry, containers: noContainers, pages: landing, records: http.NotFoundHandler()})
 	require.NoError(t, err)
 	ended := make(chan struct{}, 1000)
 	return newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -162,34 +160,6 @@ func TestLastScrape(t *testing.T) {
 	scrape(doctor.UserAgent)
 	assert.NotContains(t, scrape("Prometheus/3.8.0"), doctor.LastScrape)
 	assert.Contains(t, scrape(doctor.UserAgent), "\n"+doctor.LastScrape+" 1")
-}
-
-func TestWhoMayReadPages(t *testing.T) {
-	const viewer = "system:serviceaccount:shop:viewer"
-	_, reviewer := identitytest.New(t, map[string][]string{viewer: {"get pods shop"}})
-	o := &options{metricsPath: "/metrics"}
-	handler := o.withPermissionCheck(identity.Readers{Reviewer: reviewer, Logger: slog.New(slog.DiscardHandler)}, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	for path, want := range map[string]struct{ viewer, nobody int }{
-		"/?namespace=shop":                {200, 401},
-		"/container?namespace=shop":       {200, 401},
-		"/":                               {403, 401},
-		"/?namespace=":                    {403, 401},
-		"/?namespace=bank":                {403, 401},
-		"/?namespace=bank&namespace=shop": {403, 401},
-		"/debug/pprof/?namespace=shop":    {403, 401},
-		"/page.css":                       {200, 200},
-		"/metrics":                        {200, 200},
-		"/-/ready":                        {200, 200},
-	} {
-		r := httptest.NewRequest(http.MethodGet, path, http.NoBody)
-		w := httptest.NewRecorder()
-		handler.ServeHTTP(w, r)
-		assert.Equal(t, want.nobody, w.Code, path)
-		r.Header.Set("Authorization", "Bearer "+identitytest.Token(viewer, identity.Audience))
-		w = httptest.NewRecorder()
-		handler.ServeHTTP(w, r)
-		assert.Equal(t, want.viewer, w.Code, path)
-	}
 }
 
 // Each Prometheus server scrapes over its own connection, but a proxy may use one connection for

@@ -37,9 +37,8 @@ func serveOTLP(ctx context.Context, address, webConfig string, guard *intake.Gua
 		return nil, fmt.Errorf("listening for OTLP: %w", err)
 	}
 
-	guarded := guard.Reports(pixie.MaxMessageBytes, handler)
 	server := &http.Server{
-		Handler: closeOldConnections(guarded),
+		Handler: closeOldConnections(guardOTLP(guard, handler)),
 		ConnContext: func(ctx context.Context, _ net.Conn) context.Context {
 			return context.WithValue(ctx, connectedAt{}, time.Now())
 		},
@@ -77,6 +76,10 @@ func serveOTLP(ctx context.Context, address, webConfig string, guard *intake.Gua
 		}
 		<-ended
 	}, nil
+}
+
+func guardOTLP(guard *intake.Guard, next http.Handler) http.Handler {
+	return guard.Reports(pixie.MaxMessageBytes, next)
 }
 
 // closeOldConnections closes a connection after the response if it is older than connectionAge.

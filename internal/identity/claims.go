@@ -39,9 +39,9 @@ func readClaims(token string) (claims, bool) {
 	return c, true
 }
 
-// DescribeExpiry returns a message for a rejected token that has expired, and "" for any other token.
+// describeExpiry returns a message for a rejected token that has expired, and "" for any other token.
 // The token is not verified, so the result must not decide about access.
-func DescribeExpiry(token string) string {
+func describeExpiry(token string) string {
 	claimed, _ := readClaims(token)
 	if claimed.ExpiresAt == nil || claimed.ExpiresAt.After(time.Now()) {
 		return ""

@@ -132,7 +132,7 @@ func TestReaders(t *testing.T) {
 			}
 			server.Down(c.down)
 			defer server.Down(false)
-			assert.Equal(t, c.status == 200, readers.Allow(w, r, c.namespace))
+			assert.Equal(t, c.status == 200, readers.Allow(w, r, identity.ToReadPods(c.namespace)))
 			assert.Equal(t, c.status, w.Code, w.Body)
 		})
 	}

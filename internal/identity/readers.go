@@ -1,18 +1,19 @@
 package identity
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"net/netip"
 	"strings"
 )
 
-// Readers restricts pages about pods to users who have permission to get those pods.
+// Readers restricts pages and metrics to the users who have permission to read them.
 type Readers struct {
 	Reviewer *Reviewer // nil outside of a cluster, in which case every request is rejected
-	Logger   *slog.Logger
+	// Logger gets a warning for each rejected request, so it must limit repeated warnings.
+	Logger *slog.Logger
 }
 
 // Local reports whether a request comes from the machine itself or from within the pod, as with
@@ -35,67 +36,46 @@ type Reader struct {
 	user     *User
 }
 
-func permissionToGetPods(namespace string) Right {
-	return Right{Verb: "get", Resource: "pods", Namespace: namespace}
-}
-
 // Sees reports whether the reader may get the pods of a namespace, or of all namespaces ("").
 func (a Reader) Sees(ctx context.Context, namespace string) (bool, error) {
 	if a.user == nil { // The reader is unrestricted, as for a local request.
 		return true, nil
 	}
-	return a.reviewer.May(ctx, a.user, permissionToGetPods(namespace))
+	return a.reviewer.May(ctx, a.user, ToReadPods(namespace).Right)
 }
 
 // Identify returns the user who requests a page. If the user can't be authenticated, Identify
 // writes an error response and returns nil.
 func (a Readers) Identify(w http.ResponseWriter, r *http.Request) *Reader {
-	unauthorizedMessage := "this page requires the operator's bearer token"
-	if a.Reviewer != nil {
-		if Local(r) {
-			return &Reader{} // A Reader without a user may read everything.
-		}
+	return a.identifyFor(w, r, ToReadPods(""))
+}
 
-		token := Token(r.Header.Get("Authorization"))
-		user, err := a.Reviewer.Identify(r.Context(), token)
-		if err != nil {
-			a.respondUnavailable(w, r, err)
-			return nil
-		}
-		if user != nil {
-			return &Reader{a.Reviewer, user}
-		}
-
-		unauthorizedMessage = cmp.Or(DescribeExpiry(token), "this page needs the bearer token of a user who may get pods; alternatively, use kubectl port-forward")
+func (a Readers) identifyFor(w http.ResponseWriter, r *http.Request, p Permission) *Reader {
+	if a.Reviewer == nil {
+		a.reject(w, r, http.StatusUnauthorized, NeedsSharedToken)
+		return nil
+	}
+	if Local(r) {
+		return &Reader{} // A Reader without a user may read everything.
 	}
 
-	w.Header().Set("WWW-Authenticate", "Bearer")
-	http.Error(w, unauthorizedMessage, http.StatusUnauthorized)
-	return nil
+	token := Token(r.Header.Get("Authorization"))
+	user, err := a.Reviewer.Identify(r.Context(), token)
+	switch {
+	case err != nil:
+		a.respondUnavailable(w, r, err)
+		return nil
+	case user == nil:
+		a.reject(w, r, http.StatusUnauthorized, DescribeRejection(token, p)+"; requests through kubectl port-forward need no token")
+		return nil
+	}
+
+	return &Reader{a.Reviewer, user}
 }
 
-func (a Readers) respondUnavailable(w http.ResponseWriter, r *http.Request, err error) {
-	a.Logger.WarnContext(r.Context(), "Failed to authorize page request", "err", err)
-	w.Header().Set("Retry-After", "5")
-	http.Error(w, ErrUnavailable.Error()+"; try again", http.StatusServiceUnavailable)
-}
-
-// Allow reports whether the request may read data about the pods of a namespace. An empty namespace
-// means all namespaces. If Allow returns false, it has already written an error response.
-func (a Readers) Allow(w http.ResponseWriter, r *http.Request, namespace string) bool {
-	return a.requirePermission(w, r, permissionToGetPods(namespace))
-}
-
-// AllowMetrics is like Allow, for scrapes that require a token. It checks a permission on a
-// subresource that does not exist, so granting that permission gives no access to any object.
-func (a Readers) AllowMetrics(w http.ResponseWriter, r *http.Request) bool {
-	return a.requirePermission(w, r, Right{Verb: "get", Group: "kernel-gossip.dev", Resource: "kernelwhispers", Subresource: "metrics"})
-}
-
-// requirePermission reports whether the request's user has a permission. If not, it writes an error
-// response.
-func (a Readers) requirePermission(w http.ResponseWriter, r *http.Request, right Right) bool {
-	reader := a.Identify(w, r)
+// Allow reports whether the request's user has a permission. If not, it has already written an error response.
+func (a Readers) Allow(w http.ResponseWriter, r *http.Request, p Permission) bool {
+	reader := a.identifyFor(w, r, p)
 	if reader == nil {
 		return false
 	}
@@ -103,13 +83,30 @@ func (a Readers) requirePermission(w http.ResponseWriter, r *http.Request, right
 		return true // the request is local
 	}
 
-	allowed, err := a.Reviewer.May(r.Context(), reader.user, right)
+	allowed, err := a.Reviewer.May(r.Context(), reader.user, p.Right)
 	if err != nil {
 		a.respondUnavailable(w, r, err)
 		return false
 	}
 	if !allowed {
-		http.Error(w, reader.user.Name+" may not "+right.String(), http.StatusForbidden)
+		a.reject(w, r, http.StatusForbidden, DescribeDenial(reader.user, p))
 	}
+
 	return allowed
+}
+
+// reject also logs the reason, because Prometheus shows only the status of a failed scrape.
+func (a Readers) reject(w http.ResponseWriter, r *http.Request, status int, reason string) {
+	a.Logger.WarnContext(r.Context(), "Rejected a request", "route", r.Pattern, "remote", r.RemoteAddr, "status", status, "err", errors.New(reason))
+
+	if status == http.StatusUnauthorized {
+		w.Header().Set("WWW-Authenticate", "Bearer")
+	}
+	http.Error(w, reason, status)
+}
+
+func (a Readers) respondUnavailable(w http.ResponseWriter, r *http.Request, err error) {
+	a.Logger.WarnContext(r.Context(), "Failed to verify a token; check that this program may create tokenreviews and subjectaccessreviews", "err", err)
+	w.Header().Set("Retry-After", "5")
+	http.Error(w, ErrUnavailable.Error()+"; try again", http.StatusServiceUnavailable)
 }

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/cache"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 )
 
@@ -31,9 +32,8 @@ type GuardOptions struct {
 	Reviewer *identity.Reviewer
 	// If Required is true, requests without a token are rejected.
 	Required bool
-	// Outside is true if the operator runs outside of a cluster, such as on a developer's machine.
-	// Senders on the same machine are then trusted without a token.
-	Outside bool
+	// If TrustsLocal is true, clients on the same machine need no token.
+	TrustsLocal bool
 	// Exporter is the user name of the exporters. Each exporter may report only on its own node.
 	Exporter string
 	// Pods is used to look up an exporter's node if the exporter's token does not contain the
@@ -55,7 +55,7 @@ func NewGuard(o GuardOptions) *Guard {
 	o.Refusals = cmp.Or(o.Refusals, NewRefusals(o.Logger, nil))
 	return &Guard{
 		GuardOptions: o,
-		readers:      identity.Readers{Reviewer: o.Reviewer, Logger: o.Logger},
+		readers:      identity.Readers{Reviewer: o.Reviewer, Logger: cli.LogOncePerCause(o.Logger)},
 		memory:       newLimits(o.Timeout),
 		nodes:        cache.NewLRUExpireCache(maxNodes),
 	}
@@ -68,7 +68,7 @@ const maxNodes = 10_000
 // token.
 type sender struct {
 	user    *identity.User
-	trusted bool // The sender has the operator's token, or is local (see Options.Outside).
+	trusted bool // The sender has the operator's token, or is local (see GuardOptions.TrustsLocal).
 }
 
 type senderKey struct{}
@@ -131,6 +131,9 @@ func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 		}
 	}
 
+	if g.isTrustedLocal(r) {
+		return &sender{trusted: true}, nil
+	}
 	if g.Closed() {
 		return nil, &Refusal{
 			Status: http.StatusUnauthorized,
@@ -139,20 +142,17 @@ func (g *Guard) authenticateSender(r *http.Request) (*sender, error) {
 		}
 	}
 
-	return &sender{trusted: g.Outside && identity.Local(r)}, nil
+	return &sender{}, nil
 }
 
-// describeRejection says why a sender is not authenticated. The token may be empty.
-func (g *Guard) describeRejection(token string) string {
-	switch {
-	case token == "":
-		return `the request needs the header "Authorization: Bearer <token>" with a ServiceAccount token or the operator's token`
-	case g.Reviewer == nil:
-		return "the bearer token is not the operator's token; send the content of --web.bearer-token-file"
-	}
+func (g *Guard) isTrustedLocal(r *http.Request) bool { return g.TrustsLocal && identity.Local(r) }
 
-	const invalid = "the bearer token is not valid; send a ServiceAccount token with the audience " + identity.Audience + ", or the operator's token"
-	return cmp.Or(identity.DescribeExpiry(token), invalid)
+// describeRejection says why a sender is not authenticated, and what the sender needs. The token may be empty.
+func (g *Guard) describeRejection(token string) string {
+	if g.Reviewer == nil {
+		return identity.NeedsSharedToken
+	}
+	return identity.DescribeRejection(token, identity.ToReport(""))
 }
 
 // endpointOf returns the value of the metric label "door" for a request. Package intake uses
@@ -170,9 +170,9 @@ func endpointOf(r *http.Request) string {
 	return "other"
 }
 
-// mayReadEverything reports whether authentication is optional, or the request has the operator's shared token.
+// mayReadEverything reports whether a request needs no token, or has the operator's shared token.
 func (g *Guard) mayReadEverything(r *http.Request) bool {
-	if !g.Closed() {
+	if !g.Closed() || g.isTrustedLocal(r) {
 		return true
 	}
 	return g.Shared != nil && g.Shared.Check(r.Header.Get("Authorization")) == nil
@@ -187,16 +187,25 @@ func (g *Guard) Reads(prefix string, next http.Handler) http.Handler {
 		if !hasNamespace {
 			namespace = ""
 		}
-		if g.mayReadEverything(r) || g.readers.Allow(w, r, namespace) {
+		if g.mayReadEverything(r) || g.readers.Allow(w, r, identity.ToReadPods(namespace)) {
 			next.ServeHTTP(w, r)
 		}
 	})
 }
 
-// Metrics wraps the metrics handler so that only authorized users can read the metrics.
+// Metrics wraps the metrics handler so that only scrapers and local clients can read the metrics.
 func (g *Guard) Metrics(next http.Handler) http.Handler {
+	return g.requireUnlessLocal(identity.ToScrape(), next)
+}
+
+// Checks wraps a handler that tells the exporters' doctor about the operator's state.
+func (g *Guard) Checks(next http.Handler) http.Handler {
+	return g.requireUnlessLocal(identity.ToReport(""), next)
+}
+
+func (g *Guard) requireUnlessLocal(p identity.Permission, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if g.mayReadEverything(r) || g.readers.AllowMetrics(w, r) {
+		if identity.Local(r) || g.mayReadEverything(r) || g.readers.Allow(w, r, p) {
 			next.ServeHTTP(w, r)
 		}
 	})

@@ -59,7 +59,7 @@ func TestWhoMayReport(t *testing.T) {
 	require.NoError(t, err)
 	cluster := apitest.NewCoreClient(t, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "kernel-gossip-node", Name: "exporter-x"}, Spec: corev1.PodSpec{NodeName: "n1"}})
 	open, required, both := GuardOptions{Reviewer: reviewer}, GuardOptions{Reviewer: reviewer, Required: true}, GuardOptions{Reviewer: reviewer, Shared: shared}
-	outside := GuardOptions{Reviewer: reviewer, Outside: true}
+	outside := GuardOptions{Reviewer: reviewer, Required: true, TrustsLocal: true}
 
 	token := func(user string) string { return identitytest.Token(user, identity.Audience) }
 	onN1 := identitytest.PodToken(exporter, "exporter-x", "n1")
@@ -96,7 +96,8 @@ func TestWhoMayReport(t *testing.T) {
 		"an exporter as well":              {guard: both, token: token(exporter), stored: byExporter},
 		"another shared token":             {guard: both, token: "guess", status: 401},
 		"the API server is down":           {guard: required, token: token("new"), down: true, status: 503},
-		"no cluster":                       {stored: trusted},
+		"no cluster":                       {guard: GuardOptions{Required: true}, status: 401},
+		"no cluster, no token required":    {stored: unverified},
 
 		"an exporter's pod":           {guard: required, token: onN1, stored: byN1},
 		"about its node":              {guard: required, token: onN1, event: node("n1"), stored: byN1},
@@ -111,14 +112,14 @@ func TestWhoMayReport(t *testing.T) {
 		"a workload":                                {guard: open, token: token(exporter), alert: workloadAlert, stored: byExporter},
 		"a workload, required":                      {guard: required, token: token(tenant), alert: workloadAlert, stored: byTenant},
 		"a workload, no permission":                 {guard: open, token: token(stranger), alert: workloadAlert, stored: unverified},
-		"a workload, no permission, token required": {guard: required, token: token(stranger), alert: workloadAlert},
+		"a workload, no permission, token required": {guard: required, token: token(stranger), alert: workloadAlert, status: 403},
 		"a workload, by an exporter's pod":          {guard: required, token: onN1, alert: workloadAlert},
 
 		// If the operator runs outside of a cluster, senders on the same machine need no token. In
 		// a cluster, they need a token, because a service mesh's proxies also use loopback
 		// addresses.
 		"on the machine": {guard: outside, remote: "127.0.0.1:1", stored: trusted},
-		"from elsewhere": {guard: outside, stored: unverified},
+		"from elsewhere": {guard: outside, status: 401},
 		"in a cluster":   {guard: open, remote: "127.0.0.1:1", stored: unverified},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -130,19 +130,22 @@ func New(sink Sink, opts Options) *Intake {
 	}
 }
 
-// Handler serves all endpoints. Mount it at /webhook/ and PathPrometheus.
+// Handler serves all endpoints.
 func (in *Intake) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle(PathPixie, in.newEndpoint("pixie", in.newEventHandler(event.SourcePixie)))
 	mux.Handle(PathEBPF, in.newEndpoint("ebpf", in.newEventHandler(event.SourceEBPF)))
 	mux.Handle(PathAlertmanager, in.newEndpoint("alertmanager", in.handleAlertmanager))
 	mux.Handle(PathPrometheus, in.newEndpoint("prometheus", in.handlePrometheus))
-	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
-		writeReply(w, http.StatusNotFound, reply{Status: "error", Message: fmt.Sprintf(
-			"nothing is served at this path; POST to %s, %s, %s or %s", PathPixie, PathEBPF, PathAlertmanager, PathPrometheus)})
-	})
+	mux.HandleFunc("/", RejectUnknownPath)
 
 	return mux
+}
+
+// RejectUnknownPath responds with the paths of the endpoints.
+func RejectUnknownPath(w http.ResponseWriter, _ *http.Request) {
+	writeReply(w, http.StatusNotFound, reply{Status: "error", Message: fmt.Sprintf(
+		"nothing is served at this path; POST to %s, %s, %s or %s", PathPixie, PathEBPF, PathAlertmanager, PathPrometheus)})
 }
 
 // clock adapts Options.Now for a cache.

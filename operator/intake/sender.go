@@ -12,18 +12,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 )
 
-// reportPermission returns the permission that a sender needs to report on a namespace. The subresource
-// exists only for RBAC, so the permission does not allow writing objects.
-func reportPermission(namespace string) identity.Right {
-	return identity.Right{
-		Verb:        "create",
-		Group:       "kernel-gossip.dev",
-		Resource:    "kernelwhispers",
-		Subresource: "report",
-		Namespace:   namespace,
-	}
-}
-
 // Sender returns the sender of a report about the namespace. If tokens are
 // required, a sender without permission gets an *event.InvalidError.
 func (g *Guard) Sender(ctx context.Context, namespace string) (event.Sender, error) {
@@ -31,13 +19,14 @@ func (g *Guard) Sender(ctx context.Context, namespace string) (event.Sender, err
 	switch {
 	case from == nil: // The report did not pass through Reports, so it comes from the operator itself.
 		return event.Sender{Reporter: event.Operator}, nil
-	case from.trusted, g.Reviewer == nil: // without a cluster, senders cannot be identified
+	case from.trusted:
 		return event.Sender{}, nil
 	case from.user == nil: // anonymous
 		return event.Sender{Unverified: true, PodsOnly: true}, nil
 	}
 
-	allowed, err := g.Reviewer.May(ctx, from.user, reportPermission(namespace))
+	permission := identity.ToReport(namespace)
+	allowed, err := g.Reviewer.May(ctx, from.user, permission.Right)
 	switch {
 	case err != nil:
 		return event.Sender{}, err
@@ -47,7 +36,7 @@ func (g *Guard) Sender(ctx context.Context, namespace string) (event.Sender, err
 	case allowed:
 		return event.Sender{Reporter: from.user.Name, PodsOnly: true}, nil
 	case g.Closed():
-		return event.Sender{}, forbiddenError("namespace", fmt.Sprintf("%s may not %s", from.user.Name, reportPermission(namespace)))
+		return event.Sender{}, forbiddenError("namespace", identity.DescribeDenial(from.user, permission))
 	}
 
 	return event.Sender{Unverified: true, PodsOnly: true}, nil

@@ -36,6 +36,8 @@ type triagedAlerts struct {
 	workloads []workload.Report
 
 	invalid, ignored, repeated int
+	// denial is the error of the last alert that the sender had no permission for, or nil.
+	denial error
 }
 
 // acceptAlerts validates and stores each alert separately. It returns the message for the response.
@@ -60,11 +62,19 @@ func (in *Intake) acceptAlerts(ctx context.Context, request alertRequest) (strin
 		return "", results.retryableError(len(request.items))
 	}
 
+	acceptedNothing := results.count[event.ResultStored] == 0 && triaged.repeated == 0
+	if triaged.denial != nil && acceptedNothing {
+		return "", &Refusal{Status: http.StatusForbidden, Reason: "unstorable", Err: triaged.denial}
+	}
+
 	invalid := triaged.invalid + results.count[event.ResultInvalid]
 	message := fmt.Sprintf("%d alerts: %d stored, %d invalid, %d over the cap, %d ignored",
 		len(request.items), results.count[event.ResultStored], invalid, results.count[event.ResultCapped], triaged.ignored)
 	if triaged.repeated > 0 {
 		message += fmt.Sprintf(", %d repeated", triaged.repeated)
+	}
+	if triaged.denial != nil {
+		message += "; " + triaged.denial.Error()
 	}
 
 	return message, nil
@@ -81,6 +91,10 @@ func (in *Intake) triageAlerts(ctx context.Context, request alertRequest) (*tria
 		}
 
 		triaged.invalid++
+		if errors.Is(err, event.ErrForbidden) {
+			triaged.denial = err
+		}
+
 		err = event.At(fmt.Sprintf("%s[%d]", request.field, index), err)
 		in.opts.Logger.Warn("Rejected an alert; the sender must not retry it",
 			"err", err, "namespace", s.Namespace, "pod", s.PodName, "container", s.ContainerName, "signal", s.Type)

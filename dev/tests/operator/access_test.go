@@ -55,7 +55,7 @@ func TestAccess(t *testing.T) {
 		"the list, of one's own":    {agent, "/birth/", http.StatusOK},
 		"all pods, with permission": {b.token(t, "kernel-gossip", "kernel-gossip-operator"), "/birth/", http.StatusOK},
 		"no token":                  {"", "/birth/shop/web", http.StatusUnauthorized},
-		"metrics":                   {"", "/metrics", http.StatusOK},
+		"metrics":                   {"", "/metrics", http.StatusUnauthorized},
 	} {
 		t.Run("reads: "+name, func(t *testing.T) {
 			status, answer := o.ask(t, http.MethodGet, c.path, c.token, "")

@@ -267,13 +267,14 @@ func (b *bed) startAsShipped(t *testing.T, args ...string) *process {
 	t.Helper()
 	kubeconfig, err := b.server.UserKubeconfig("system:serviceaccount:kernel-gossip:kernel-gossip-operator", "system:serviceaccounts")
 	require.NoError(t, err)
-	return b.startWith(t, kubeconfig, outside(t), append(args, "--namespace="+namespace, "--web.require-token")...)
+	return launch(t, b.binary, outside(t), append(args, "--namespace="+namespace, "--kubeconfig="+kubeconfig)...).awaitReady(t, 30*time.Second)
 }
 
-// startWith starts a replica of the operator with the given kubeconfig and listen address.
+// startWith starts a replica of the operator with the given kubeconfig and listen address. The operator accepts
+// reports without a token as unverified.
 func (b *bed) startWith(t *testing.T, kubeconfig, address string, args ...string) *process {
 	t.Helper()
-	return launch(t, b.binary, address, append(args, "--kubeconfig="+kubeconfig)...).awaitReady(t, 30*time.Second)
+	return launch(t, b.binary, address, append(args, "--no-web.require-token", "--kubeconfig="+kubeconfig)...).awaitReady(t, 30*time.Second)
 }
 
 // startPrometheus starts a Prometheus that scrapes the given target every second. It evaluates the
