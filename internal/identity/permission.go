@@ -8,22 +8,28 @@ const NeedsSharedToken = `the request needs the header "Authorization: Bearer <t
 // Permission is what a client needs for a request.
 type Permission struct {
 	Right
-	role string // the ClusterRole that has the right
+	role        string // the ClusterRole that has the right
+	alternative *Right // is also enough, if it is not nil
 }
 
 // ToReadPods returns the permission to read about the pods of a namespace, or of all namespaces ("").
 func ToReadPods(namespace string) Permission {
-	return Permission{Right{Verb: "get", Resource: "pods", Namespace: namespace}, "view"}
+	return Permission{Right: Right{Verb: "get", Resource: "pods", Namespace: namespace}, role: "view"}
 }
 
-// ToScrape returns the permission to read the metrics.
+// ToScrape returns the permission to read the metrics. A usual Prometheus needs no setup, because it may read
+// the kubelets' metrics, which show the same pods.
 func ToScrape() Permission {
-	return Permission{virtualRight("get", "metrics", ""), "kernel-gossip-metrics"}
+	return Permission{
+		Right:       virtualRight("get", "metrics", ""),
+		role:        "kernel-gossip-metrics",
+		alternative: &Right{Verb: "get", Resource: "nodes", Subresource: "metrics"},
+	}
 }
 
 // ToReport returns the permission to report on a namespace, or on all namespaces ("").
 func ToReport(namespace string) Permission {
-	return Permission{virtualRight("create", "report", namespace), "kernel-gossip-reporter"}
+	return Permission{Right: virtualRight("create", "report", namespace), role: "kernel-gossip-reporter"}
 }
 
 // virtualRight returns a right on a subresource that exists only for RBAC, so it gives access to no object.

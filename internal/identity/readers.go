@@ -84,6 +84,9 @@ func (a Readers) Allow(w http.ResponseWriter, r *http.Request, p Permission) boo
 	}
 
 	allowed, err := a.Reviewer.May(r.Context(), reader.user, p.Right)
+	if err == nil && !allowed && p.alternative != nil {
+		allowed, err = a.Reviewer.May(r.Context(), reader.user, *p.alternative)
+	}
 	if err != nil {
 		a.respondUnavailable(w, r, err)
 		return false

@@ -18,15 +18,16 @@ type clients uint
 
 // All clients except local are on another machine, or in another pod.
 const (
-	local     clients = 1 << iota // on the same machine or through kubectl port-forward, without a token
-	anonymous                     // without a token
-	stranger                      // a ServiceAccount without permissions
-	tenant                        // may get the pods of the namespace shop
-	admin                         // may get all pods
-	scraper                       // has the ClusterRole kernel-gossip-metrics
-	reporter                      // has the ClusterRole kernel-gossip-reporter
+	local      clients = 1 << iota // on the same machine or through kubectl port-forward, without a token
+	anonymous                      // without a token
+	stranger                       // a ServiceAccount without permissions
+	tenant                         // may get the pods of the namespace shop
+	admin                          // may get all pods
+	scraper                        // has the ClusterRole kernel-gossip-metrics
+	prometheus                     // may get nodes/metrics
+	reporter                       // has the ClusterRole kernel-gossip-reporter
 
-	anyAccount = stranger | tenant | admin | scraper | reporter
+	anyAccount = stranger | tenant | admin | scraper | prometheus | reporter
 	everybody  = local | anonymous | anyAccount
 )
 
@@ -47,7 +48,7 @@ func ExporterRoutes() []Route {
 		{"GET /-/ready", "/-/ready", "", everybody, everybody},
 		{"GET /page.css", "/page.css", "", everybody, everybody},
 		{"GET /page.js", "/page.js", "", everybody, everybody},
-		{"/metrics", "/metrics", "", local | scraper, everybody},
+		{"/metrics", "/metrics", "", local | scraper | prometheus, everybody},
 		{"GET /{$}", "/", "", local | admin, local},
 		{"GET /{$}", "/?namespace=shop", "", local | admin | tenant, local},
 		{"GET /{$}", "/?namespace=bank&namespace=shop", "", local | admin, local},
@@ -77,7 +78,7 @@ func OperatorRoutes() []Route {
 		{"/webhook/", "/webhook/typo", "", everybody, everybody}, // an error
 		{"GET /whispers/page.css", "/whispers/page.css", "", everybody, everybody},
 		{"GET /whispers/page.js", "/whispers/page.js", "", everybody, everybody},
-		{"GET /metrics", "/metrics", "", local | scraper, local},
+		{"GET /metrics", "/metrics", "", local | scraper | prometheus, local},
 		{"GET /-/prometheus", "/-/prometheus", "", local | reporter, local},
 		{"GET /whispers/{$}", "/whispers/", "", local | anyAccount, local}, // lists only the permitted namespaces
 		{"GET /birth/{$}", "/birth/", "", local | anyAccount, local},       // lists only the permitted namespaces
@@ -98,11 +99,12 @@ func OperatorRoutes() []Route {
 func CheckRoutes(t *testing.T, want []Route, newRoutes func(*testing.T, *identity.Reviewer) map[string]http.Handler) {
 	t.Helper()
 	_, reviewer := New(t, map[string][]string{
-		"stranger": nil,
-		"tenant":   {"get pods shop"},
-		"admin":    {"get pods *"},
-		"scraper":  {"get kernelwhispers/metrics *"},
-		"reporter": {"create kernelwhispers/report *"},
+		"stranger":   nil,
+		"tenant":     {"get pods shop"},
+		"admin":      {"get pods *"},
+		"scraper":    {"get kernelwhispers/metrics *"},
+		"prometheus": {"get nodes/metrics *"},
+		"reporter":   {"create kernelwhispers/report *"},
 	})
 
 	t.Run("in a cluster", func(t *testing.T) {
@@ -120,7 +122,7 @@ func checkAccess(t *testing.T, want []Route, handlers map[string]http.Handler, a
 		mux.Handle(pattern, handler)
 	}
 
-	names := map[clients]string{local: "local", anonymous: "anonymous", stranger: "stranger", tenant: "tenant", admin: "admin", scraper: "scraper", reporter: "reporter"}
+	names := map[clients]string{local: "local", anonymous: "anonymous", stranger: "stranger", tenant: "tenant", admin: "admin", scraper: "scraper", prometheus: "prometheus", reporter: "reporter"}
 	listed := map[string]bool{}
 	for _, route := range want {
 		listed[route.pattern] = true
