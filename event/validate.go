@@ -1,194 +1,105 @@
 package event
 
 import (
-	"math"
-	"reflect"
+	"maps"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
-
-	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Validate checks a value of this package against the tags of its fields. It returns the first
-// error as an *InvalidError. Nil is valid.
-func Validate(v any, now time.Time) error {
-	return checkValue(reflect.ValueOf(v), "", now)
-}
+// Limits of Values.
+const (
+	MaxValues    = 32
+	MaxNameBytes = 64
+)
 
-// earliestTimestamp returns a time before any kernel had CFS bandwidth control. An older timestamp
-// must come from a clock that was never set.
-func earliestTimestamp() time.Time { return time.Date(2010, 1, 1, 0, 0, 0, 0, time.UTC) }
+// Validate returns the first error as an *InvalidError, or nil. Names must be valid in Kubernetes,
+// which makes them safe as object names and file names. Numbers must be finite and in range. Lists
+// and texts are limited in length.
+func (s Signal) Validate(now time.Time) error {
+	if !slices.Contains(Types(), s.Type) && s.Type != TypeAlert {
+		return invalidField("type", "unknown type %s; want one of %v", quoteText(s.Type), Types())
+	}
+	if !slices.Contains([]Source{SourceEBPF, SourcePixie, SourceAlertmanager, SourceManual}, s.Source) {
+		return invalidField("source", "unknown source %s", quoteText(string(s.Source)))
+	}
+	if err := s.validateEvidence(); err != nil {
+		return err
+	}
 
-// checkValue checks a value, and all values inside it, against the tag of the value's field.
-func checkValue(v reflect.Value, tag reflect.StructTag, now time.Time) error {
-	switch v.Kind() {
-	case reflect.Pointer:
-		return checkValue(v.Elem(), tag, now) // a nil pointer yields an invalid Value, which matches no case
-	case reflect.Struct:
-		if t, ok := v.Interface().(time.Time); ok {
-			return checkTime(t, tag, now)
+	for _, part := range []any{&s.Head, s.CPU, s.Reported, s.Birth, s.Process, s.Alert, &s.Contention} {
+		if err := Validate(part, now); err != nil {
+			return err
 		}
+	}
 
-		for i := range v.NumField() {
-			f := v.Type().Field(i)
-			name, _, named := jsonName(f.Tag)
-			if !named && !f.Anonymous {
-				continue
-			}
-			if err := checkValue(v.Field(i), f.Tag, now); err != nil {
-				return At(name, err)
-			}
+	if s.ThrottledSidecar != "" {
+		if err := checkText(s.ThrottledSidecar, `is:"label"`); err != nil {
+			return At("throttled_sidecar", err)
 		}
-	case reflect.Slice:
-		if maxEntries, ok := parseNumericTag(tag, "max"); ok && v.Len() > int(maxEntries) {
-			return invalidField("", "has %d entries, at most %.0f are accepted", v.Len(), maxEntries)
-		}
+	}
 
-		// Each element is checked like a required field, with the list's "items" as its "max".
-		elementTag := reflect.StructTag(`json:"item" is:"` + tag.Get("is") + `" max:"` + tag.Get("items") + `"`)
-		for i := range v.Len() {
-			if err := checkValue(v.Index(i), elementTag, now); err != nil {
-				return At(indexPath(i), err)
-			}
+	if s.Birth != nil {
+		if err := s.Birth.consistent(); err != nil {
+			return err
 		}
-	case reflect.Float64:
-		return checkNumber(v.Float(), tag, v.Interface())
-	case reflect.Uint64:
-		if n := v.Uint(); n > math.MaxInt64 {
-			return invalidField("", "must be at most %d, got %d", int64(math.MaxInt64), n)
+	}
+
+	if len(s.Values) > MaxValues {
+		return invalidField("", "has %d evidence values, at most %d are accepted", len(s.Values), MaxValues)
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(s.Values)) {
+		if !IsName(name) {
+			return invalidField(quoteText(name), "is not a valid evidence name: want a-z, 0-9 and _, at most %d bytes", MaxNameBytes)
 		}
-		return checkNumber(float64(v.Uint()), tag, v.Interface())
-	case reflect.String:
-		return checkText(v.String(), tag)
+		if err := checkNumber(s.Values[name], "", nil); err != nil { // Without a tag, any finite number is valid.
+			return At(name, err)
+		}
 	}
 
 	return nil
 }
 
-func parseNumericTag(tag reflect.StructTag, name string) (float64, bool) {
-	f, err := strconv.ParseFloat(tag.Get(name), 64)
-	return f, err == nil
-}
-
-// checkNumber checks f against the tags "above", "min" and "max". Errors print shown, which is f in its
-// original type, so that a large integer has no exponent.
-func checkNumber(f float64, tag reflect.StructTag, shown any) error {
-	if math.IsNaN(f) || math.IsInf(f, 0) {
-		return invalidField("", "is not a finite number")
-	}
-	if above, ok := parseNumericTag(tag, "above"); ok && f <= above {
-		return invalidField("", "must be above %g, got %v", above, shown)
-	}
-
-	minimum, hasMinimum := parseNumericTag(tag, "min")
-	if maximum, ok := parseNumericTag(tag, "max"); ok && (f < minimum || f > maximum) {
-		return invalidField("", "must be between %g and %g, got %v", minimum, maximum, shown)
-	}
-	if hasMinimum && f < minimum {
-		return invalidField("", "must be at least %g, got %v", minimum, shown)
+// validateEvidence checks that the signal has no evidence of another type, and then that it has the
+// evidence that its own type requires.
+func (s Signal) validateEvidence() error {
+	isAlertWithCPUEvidence := s.Type == TypeAlert && s.CPU != nil
+	for _, part := range []struct {
+		kind, what string
+		given      bool
+	}{
+		{TypeCPUThrottle, "throttling values", s.CPU != nil},
+		{TypePodCreation, "pod start", s.Birth != nil},
+		{TypeCPUReported, "reported usage", s.Reported != nil},
+		{TypeSecurityEvent, "process", s.Process != nil && s.Type != TypeContainerRestart},
+	} {
+		if part.given && s.Type != part.kind && !isAlertWithCPUEvidence {
+			return invalidField("type", "%s has no %s", s.Type, part.what)
+		}
 	}
 
-	return nil
-}
-
-func checkTime(t time.Time, tag reflect.StructTag, now time.Time) error {
-	_, optional, _ := jsonName(tag)
 	switch {
-	case t.IsZero() && optional:
+	case s.Type == TypeAlert && s.Alert == nil:
+		return invalidField("alertname", "is required")
+	case s.Type == TypeCPUReported && (s.Reported == nil || s.Resolved):
+		return invalidField("reported_cpu_usage", "is required, and an event of this type cannot be marked as resolved")
+	case s.Resolved, s.Reported != nil, s.Alert != nil: // These signals need no further evidence.
 		return nil
-	case t.IsZero():
-		return invalidField("", "is required and must be an RFC 3339 time, e.g. 2025-08-25T11:00:00Z")
-	case t.Before(earliestTimestamp()):
-		return invalidField("", "%s is before %s; check the sender's clock", t.Format(time.RFC3339), earliestTimestamp().Format(time.DateOnly))
-	case t.After(now.Add(MaxSkew)):
-		return invalidField("", "%s is more than %s in the future; check the sender's clock", t.Format(time.RFC3339), MaxSkew)
+	case s.Type == TypeCPUThrottle && s.CPU == nil:
+		return invalidField("throttle_percentage", "is required")
+	case s.Type == TypePodCreation && s.Birth == nil:
+		return invalidField("total_syscalls", "is required")
+	case s.Type == TypeCPUStarvation:
+		wait, ok := s.Values["runqueue_wait_percent"]
+		if !ok {
+			return invalidField("runqueue_wait_percent", "is required")
+		}
+		if !(wait >= 0 && wait <= 100) {
+			return invalidField("runqueue_wait_percent", "must be between 0 and 100, got %g", wait)
+		}
+	case s.CPU == nil && s.Birth == nil && len(s.Values) == 0:
+		return invalidField("", "%s has no evidence: at least one number is required", s.Type)
 	}
 
 	return nil
-}
-
-// checkText checks a text against the format in its field's "is" tag.
-func checkText(text string, tag reflect.StructTag) error {
-	_, optional, _ := jsonName(tag)
-	form := tag.Get("is")
-	if text == "" {
-		if optional {
-			return nil
-		}
-		return invalidField("", "is required")
-	}
-
-	var problems []string
-	switch form {
-	case "label":
-		problems = validation.IsDNS1123Label(text)
-	case "subdomain":
-		problems = validation.IsDNS1123Subdomain(text)
-	case "name":
-		if !IsName(text) {
-			problems = []string{"want a-z, 0-9 and _, at most " + strconv.Itoa(MaxNameBytes) + " bytes"}
-		}
-	case "", "line":
-		return checkFreeText(text, tag, form == "line")
-	default:
-		// The tag lists the allowed values, such as "high|medium|low".
-		if words := strings.Split(form, "|"); !slices.Contains(words, text) {
-			return invalidField("", "want %s, got %s", strings.Join(words, ", "), quoteText(text))
-		}
-	}
-
-	if len(problems) > 0 {
-		return invalidField("", "%s is not a valid name: %s", quoteText(text), problems[0])
-	}
-
-	return nil
-}
-
-// checkFreeText rejects control characters, because texts are shown on terminals.
-func checkFreeText(text string, tag reflect.StructTag, oneLine bool) error {
-	isForbidden := func(r rune) bool {
-		if r == '\n' || r == '\t' {
-			return oneLine
-		}
-		return unicode.IsControl(r)
-	}
-
-	maxBytes, bounded := parseNumericTag(tag, "max")
-	switch {
-	case bounded && len(text) > int(maxBytes):
-		return invalidField("", "has %d bytes, at most %.0f are accepted", len(text), maxBytes)
-	case !utf8.ValidString(text):
-		return invalidField("", "is not UTF-8")
-	case strings.ContainsFunc(text, isForbidden):
-		return invalidField("", "contains control characters")
-	}
-
-	return nil
-}
-
-// IsName reports whether s is a valid name for a syscall or a value. A valid name consists of a-z,
-// 0-9 and _, does not start with a digit, and is at most MaxNameBytes long.
-func IsName(s string) bool {
-	if s == "" || len(s) > MaxNameBytes || isDigit(rune(s[0])) {
-		return false
-	}
-	return !strings.ContainsFunc(s, func(r rune) bool { return r != '_' && !isLowercase(r) && !isDigit(r) })
-}
-
-func isDigit(r rune) bool { return r >= '0' && r <= '9' }
-
-func isLowercase(r rune) bool { return r >= 'a' && r <= 'z' }
-
-// IsWorkload reports whether a kind and a name can identify a workload. The API server accepts any
-// text in an owner reference, so a pod's owner may be no valid object at all.
-func IsWorkload(kind, name string) bool {
-	kindIsLabel := len(validation.IsDNS1035Label(strings.ToLower(kind))) == 0
-	kindIsOneWord := !strings.ContainsFunc(kind, func(r rune) bool { return r == '-' || r > unicode.MaxASCII })
-	nameIsValid := len(validation.IsDNS1123Subdomain(name)) == 0
-
-	return kindIsLabel && kindIsOneWord && nameIsValid
 }
