@@ -18,8 +18,6 @@ import (
 	promconfig "github.com/prometheus/common/config"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/httpconfig"
 )
 
 const (
@@ -96,7 +94,7 @@ func NewKubelet(cfg KubeletConfig) (*Kubelet, error) {
 		settings.Authorization = &promconfig.Authorization{Type: "Bearer", CredentialsFile: cfg.TokenFile}
 	}
 
-	client, err := httpconfig.FromSettings(&settings, "kubelet", promconfig.WithUserAgent("kernel-gossip-exporter"))
+	client, err := promconfig.NewClientFromConfig(settings, "kubelet", promconfig.WithUserAgent("kernel-gossip-exporter"))
 	if err != nil {
 		return nil, fmt.Errorf("kubelet: setting up the HTTP client: %w", err)
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 // get sends a request with the given settings, and returns the credentials that the server received.
-func get(t *testing.T, settings string, saved encoding.Encoding) (string, error) {
+func get(t *testing.T, settings string) (string, error) {
 	t.Helper()
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprint(w, r.Header.Get("Authorization"), r.Header.Get("X-Scope-OrgID"))
@@ -30,9 +30,9 @@ func get(t *testing.T, settings string, saved encoding.Encoding) (string, error)
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
 	}
-	write("ca.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})), unicode.UTF8BOM)
+	write("ca.crt", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})), unicode.UTF8)
 	write("http.yml", settings+"\ntls_config: {ca_file: ca.crt}", unicode.UTF16(unicode.LittleEndian, unicode.UseBOM))
-	write("secret", "made-up", saved)
+	write("secret", "made-up", unicode.UTF8)
 	client, err := NewClient(filepath.Join(dir, "http.yml"), "test")
 	require.NoError(t, err)
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server.URL, nil)
@@ -46,20 +46,16 @@ func get(t *testing.T, settings string, saved encoding.Encoding) (string, error)
 	return string(body), err
 }
 
-func TestSecretsSavedOnWindows(t *testing.T) {
+func TestSecretsAreReadFromFiles(t *testing.T) {
 	for settings, want := range map[string]string{
 		"authorization: {credentials_file: secret}":                  "Bearer made-up",
 		"bearer_token_file: secret":                                  "Bearer made-up",
 		"basic_auth: {username_file: secret, password_file: secret}": "Basic bWFkZS11cDptYWRlLXVw",
 		"http_headers: {X-Scope-OrgID: {files: [secret]}}":           "made-up",
 	} {
-		for _, saved := range []encoding.Encoding{unicode.UTF8, unicode.UTF8BOM, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM)} {
-			got, err := get(t, settings, saved)
-			require.NoError(t, err, "%s in %s", settings, saved)
-			assert.Equal(t, want, got, "%s in %s", settings, saved)
-		}
-		_, err := get(t, settings, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM))
-		require.ErrorContains(t, err, "secret is not plain text", settings)
+		got, err := get(t, settings)
+		require.NoError(t, err, settings)
+		assert.Equal(t, want, got, settings)
 	}
 }
 

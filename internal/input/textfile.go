@@ -16,13 +16,7 @@ import (
 // UTF8 converts content to UTF-8 without a byte-order mark. Editors and shells on Windows write
 // UTF-16, or UTF-8 with a byte-order mark. Content without such a mark is returned unchanged.
 func UTF8(content []byte) []byte {
-	if len(content) == 0 || content[0] < 0xef { // every byte-order mark begins with a byte of at least 0xef
-		return content
-	}
-	text, _, err := transform.Bytes(decoder(), content)
-	if err != nil {
-		return content
-	}
+	text, _, _ := transform.Bytes(decoder(), content) // The decoder replaces invalid bytes, and never fails.
 	return text
 }
 
