@@ -36,12 +36,6 @@ type effective struct {
 	tick         uint64
 }
 
-// PodThrottling is the throttling of a pod's cgroup while one of its containers was throttled.
-type PodThrottling struct {
-	Periods uint64
-	Time    time.Duration // summed over CPUs
-}
-
 // countEffective sets Container.Effective from a new reading of cpu.stat. Unlike cpu.stat, the effective
 // counters include the throttling by the pod's quota.
 func (s *Sampler) countEffective(st *state, cpu cgroup.CPUStat) {
@@ -161,8 +155,6 @@ func (s *Sampler) addPodThrottling(st *state, cpu cgroup.CPUStat, g *growth) {
 		threadsThrottled = podThrottledTime
 	}
 
-	st.out.PodThrottling.Periods += pod.Throttled - before.Throttled
-	st.out.PodThrottling.Time += podThrottledTime
 	g.throttledByPod = min(shareOfPodPeriods*float64(pod.Throttled-before.Throttled), g.periods)
 	g.throttledPeriods = max(g.throttledByOwn, g.throttledByPod)
 

@@ -25,24 +25,13 @@ func (s *Sampler) splitNodeCounts() (map[uint64]bpf.Network, error) {
 	return raw, err
 }
 
-// overflowReader is not part of Tracer, because a released interface can't get new methods.
-type overflowReader interface {
-	Overflows() (map[uint64][]bpf.Overflow, error)
-}
-
-var _ overflowReader = (*bpf.Tracer)(nil)
-
 // readOverflows gives each group the times at which it and its nested cgroups have dropped datagrams.
 func (s *Sampler) readOverflows() {
 	for _, st := range s.groups {
 		st.overflows = nil
 	}
 
-	tracer, ok := s.Tracer.(overflowReader)
-	if !ok {
-		return
-	}
-	all, err := tracer.Overflows()
+	all, err := s.Tracer.Overflows()
 	if !s.checkProbeRead(readerOf(bpf.ProbeNetwork), err) {
 		return
 	}

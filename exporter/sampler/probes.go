@@ -20,12 +20,16 @@ type Tracer interface {
 	ThrottledIdle() (map[uint64]time.Duration, error)
 	WaitedFor() (map[uint64]map[uint64]time.Duration, error)
 	Demand() (map[uint64][]trace.Period, error)
+	ThreadSamples() ([]bpf.ThreadSample, error)
 	Charged(id uint64) (trace.Charge, bool)
 	ReclaimStalls() (map[uint64]bpf.ReclaimStalls, error)
 	OOMKills() (map[uint64]bpf.OOMKills, error)
 	Network() (map[uint64]bpf.Network, error)
+	Overflows() (map[uint64][]bpf.Overflow, error)
 	Security() (map[uint64]bpf.Security, error)
 	Requests() (map[uint64]bpf.Requests, error)
+	NonTCPRequests() (map[uint64]bpf.Requests, error)
+	OpenRequests() (map[uint64]time.Duration, error)
 	FollowRequests(ids []uint64) error
 	Kills() (map[uint64]bpf.Kill, error)
 	OverflowsCounted() bool
@@ -100,9 +104,7 @@ func (s *Sampler) readProbes() (unowned int) {
 	s.readOverflows()
 	s.readSecurity()
 	addAll(s, s.requests, s.Tracer.Requests)
-	if tracer, ok := s.Tracer.(nonTCPReader); ok {
-		addAll(s, s.nonTCPRequests, tracer.NonTCPRequests)
-	}
+	addAll(s, s.nonTCPRequests, s.Tracer.NonTCPRequests)
 	s.demandReadAt = time.Time{} // stays zero unless the demand probe can be read
 	s.readSignals()
 	if periods, err := s.Tracer.Demand(); s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {

@@ -14,13 +14,6 @@ import (
 // startPrecision covers the rounding of a container's start time to whole seconds.
 const startPrecision = 2 * time.Second
 
-// threadSampler is not part of Tracer, because a released interface can't get new methods.
-type threadSampler interface {
-	ThreadSamples() ([]bpf.ThreadSample, error)
-}
-
-var _ threadSampler = (*bpf.Tracer)(nil)
-
 // quotaState is what a group needs to find out what uses its quota.
 type quotaState struct {
 	probes []pods.ExecProbe
@@ -32,11 +25,7 @@ type quotaState struct {
 
 // readThreadSamples adds the new samples to the histories of their containers.
 func (s *Sampler) readThreadSamples() {
-	tracer, ok := s.Tracer.(threadSampler)
-	if !ok {
-		return
-	}
-	samples, err := tracer.ThreadSamples()
+	samples, err := s.Tracer.ThreadSamples()
 	if !s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
 		return
 	}

@@ -146,8 +146,12 @@ func (m *machine) FollowRequests(ids []uint64) error {
 func (m *machine) Kills() (map[uint64]bpf.Kill, error) {
 	return m.signals, m.err(bpf.ProbeKill)
 }
-func (m *machine) OverflowsCounted() bool                     { return true }
-func (m *machine) OOMKills() (map[uint64]bpf.OOMKills, error) { return m.kills, m.err(bpf.ProbeOOM) }
+func (*machine) ThreadSamples() (_ []bpf.ThreadSample, _ error)       { return }
+func (*machine) Overflows() (_ map[uint64][]bpf.Overflow, _ error)    { return }
+func (*machine) NonTCPRequests() (_ map[uint64]bpf.Requests, _ error) { return }
+func (*machine) OpenRequests() (_ map[uint64]time.Duration, _ error)  { return }
+func (m *machine) OverflowsCounted() bool                             { return true }
+func (m *machine) OOMKills() (map[uint64]bpf.OOMKills, error)         { return m.kills, m.err(bpf.ProbeOOM) }
 
 func (m *machine) Status() []bpf.Status {
 	var all []bpf.Status

@@ -8,13 +8,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
-// nonTCPReader is not part of Tracer, because a released interface can't get new methods.
-type nonTCPReader interface {
-	NonTCPRequests() (map[uint64]bpf.Requests, error)
-}
-
-var _ nonTCPReader = (*bpf.Tracer)(nil)
-
 // transports combines a container's TCP requests with its requests over Unix sockets and UDP.
 //
 // A TCP server is judged by its TCP requests alone. Its gossip, or the calls of a local agent, could otherwise

@@ -12,12 +12,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
-// These are the keys of the columns that views highlight.
-const (
-	ByThrottled = "throttled"
-	BySetTo     = "set"
-)
-
 // Column is a column after the container's name.
 type Column struct {
 	Key, Title, Hint string

@@ -1,13 +1,10 @@
 package view
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"sync"
 	"time"
-
-	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
@@ -70,32 +67,3 @@ func (r *Ranker) Rank(snap *sampler.Snapshot) *Ranking {
 
 	return ranking
 }
-
-// These sort keys are in addition to the keys of [SortKeys].
-const (
-	ByImpact           = "impact"
-	ByHiddenThrottling = "lie"
-)
-
-// Sort is like [sortByColumn], but also accepts [ByImpact] and [ByHiddenThrottling].
-func Sort(rows []Row, key string, ascending bool) {
-	switch key {
-	case ByImpact:
-		slices.SortStableFunc(rows, func(a, b Row) int {
-			return cmp.Or(harm.Compare(a.Impact, b.Impact), highestFirst(a.ThrottleRatio, b.ThrottleRatio), highestFirst(a.Gap, b.Gap))
-		})
-	case ByHiddenThrottling:
-		slices.SortStableFunc(rows, func(a, b Row) int {
-			return cmp.Or(cmp.Compare(b.Lie, a.Lie), highestFirst(a.Gap, b.Gap))
-		})
-	default:
-		sortByColumn(rows, key, ascending)
-		return
-	}
-
-	if ascending {
-		slices.Reverse(rows)
-	}
-}
-
-func highestFirst(a, b *float64) int { return cmp.Compare(ptr.Deref(b, 0), ptr.Deref(a, 0)) }

@@ -1,10 +1,7 @@
 package view
 
 import (
-	"cmp"
 	"math"
-	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/utils/ptr"
@@ -67,9 +64,7 @@ func Top(snap *sampler.Snapshot, n int) []Row {
 		}
 	}
 
-	slices.SortStableFunc(rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(b.Lie, a.Lie), cmp.Compare(valueOrZero(b.Gap), valueOrZero(a.Gap)))
-	})
+	Sort(rows, ByHiddenThrottling, false)
 
 	return rows[:min(n, len(rows))]
 }
@@ -182,76 +177,6 @@ func rankingOf(snap *sampler.Snapshot) *Ranking {
 	}
 
 	return r
-}
-
-// SortKey is a value of a Row by which rows can be sorted.
-type SortKey struct {
-	Key, Title, Hint string
-	Value            func(*Row) *float64 // nil for the name column
-}
-
-// The keys of the columns that other code refers to.
-const (
-	ByName = "name"
-	ByGap  = "gap"
-)
-
-// SortKeys returns the columns by which the exporter's page and the top command can sort.
-func SortKeys() []SortKey {
-	return []SortKey{
-		{ByName, "Container", "namespace, pod and container; the cgroup's path outside Kubernetes", nil},
-		{ByGap, "Gap", "waiting time that the reported usage does not show", func(r *Row) *float64 { return r.Gap }},
-		{"share", "Reported of limit", "reported usage as a share of the limit, as a dashboard shows it", func(r *Row) *float64 { return r.ReportedShare }},
-		{"throttled", "Throttled", "share of CPU periods in which the kernel throttled the container", func(r *Row) *float64 { return r.ThrottleRatio }},
-		{"needless", "CPU idle", "share of the throttled time in which the CPU was idle", func(r *Row) *float64 { return r.Needless }},
-		{"reported", "Reported", "usage as kubectl top shows it", func(r *Row) *float64 { return r.Reported }},
-		{"used", "Usage", "usage as the kernel counts it", func(r *Row) *float64 { return r.Used }},
-		{"limit", "Limit", "the CPU limit that the kernel enforces", func(r *Row) *float64 { return r.Limit }},
-		{"set", "Set to", "the recommended limit for this container; other replicas of its workload may need more", func(r *Row) *float64 { return r.SetTo }},
-		{"wanted", "Demand", "usage plus waiting time; not the usage without a limit", func(r *Row) *float64 { return r.Demand }},
-	}
-}
-
-// sortByColumn sorts rows by the column with the given key. Rows with equal values keep their order. If the
-// key is unknown, the order does not change. Rows without a value come last in either direction.
-func sortByColumn(rows []Row, key string, ascending bool) {
-	i := slices.IndexFunc(SortKeys(), func(c SortKey) bool { return c.Key == key })
-	if i < 0 {
-		return
-	}
-
-	direction := -1
-	if ascending {
-		direction = 1
-	}
-
-	value := SortKeys()[i].Value
-	slices.SortStableFunc(rows, func(a, b Row) int {
-		if value == nil { // the name column
-			return direction * compareNames(&a, &b)
-		}
-
-		x := value(&a)
-		y := value(&b)
-		switch {
-		case x == nil && y == nil:
-			return 0
-		case x == nil:
-			return 1
-		case y == nil:
-			return -1
-		default:
-			return direction * cmp.Compare(*x, *y)
-		}
-	})
-}
-
-func compareNames(a, b *Row) int {
-	return cmp.Or(
-		strings.Compare(a.Namespace, b.Namespace),
-		strings.Compare(a.Pod, b.Pod),
-		strings.Compare(a.Container, b.Container),
-	)
 }
 
 // typedLimit formats a limit as in a manifest, such as "500m". It returns "" for nil.

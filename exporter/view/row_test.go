@@ -85,7 +85,7 @@ func TestSort(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := rows()
-			sortByColumn(r, tc.key, tc.ascending)
+			Sort(r, tc.key, tc.ascending)
 			var got string
 			for _, row := range r {
 				got += row.Container

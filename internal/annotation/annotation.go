@@ -28,7 +28,7 @@ const (
 // Budget returns the key of the throttle budget.
 func Budget() Key { return Key{BudgetName, resemblesBudget} }
 
-// Sensitivity returns the key that package sensitive interprets.
+// Sensitivity returns the key of the annotation latency-sensitive.
 func Sensitivity() Key { return Key{SensitivityName, resemblesSensitivity} }
 
 // IsBudgetOff reports whether a throttle budget accepts any throttling. YAML 1.1 turns an unquoted off into false.

@@ -114,10 +114,10 @@ func (f *BatchFilter) isOff(ctx context.Context, reader budgetReader, namespace,
 	return cmp.Or(f.policyOf(ctx, reader, objectName{namespace: namespace}).budget, f.Budget) == BudgetOff
 }
 
-// IsLatencySensitive reports whether somebody waits for any container of a workload, according to its annotation or
-// that of its namespace. The store narrows that question with annotation.ForContainer.
-func (f *BatchFilter) IsLatencySensitive(ctx context.Context, namespace, kind, name string) bool {
-	return f.isSensitive(ctx, forCheck, owner.NewRef(namespace, kind, name), annotation.ContainerIn(ctx))
+// IsLatencySensitive reports whether somebody waits for a container of a workload, according to the annotation of the
+// workload or of its namespace. The container "" stands for the whole pod.
+func (f *BatchFilter) IsLatencySensitive(ctx context.Context, workload owner.Ref, container string) bool {
+	return f.isSensitive(ctx, forCheck, workload, container)
 }
 
 func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, workload owner.Ref, container string) bool {

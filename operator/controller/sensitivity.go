@@ -63,21 +63,19 @@ func isJobOfCronJob(object corev1.ObjectReference, m *metav1.ObjectMeta) bool {
 
 // exportSensitivity replaces all series about latency sensitivity.
 func (b *budgets) exportSensitivity(found sensitiveObjects) {
-	names := annotation.GaugesOf(b.Metrics)
-
 	b.Metrics.SensitiveNamespaces.Reset()
-	names.OfNamespaces.Reset()
+	b.Metrics.SensitiveNamespaceContainers.Reset()
 	for namespace, value := range found.namespaces {
 		if value.All {
 			b.Metrics.SensitiveNamespaces.WithLabelValues(namespace).Set(1)
 		}
 		for _, container := range value.Names {
-			names.OfNamespaces.WithLabelValues(namespace, container).Set(1)
+			b.Metrics.SensitiveNamespaceContainers.WithLabelValues(namespace, container).Set(1)
 		}
 	}
 
 	b.Metrics.SensitiveWorkloads.Reset()
-	names.OfWorkloads.Reset()
+	b.Metrics.SensitiveWorkloadContainers.Reset()
 	for w, value := range found.workloads {
 		_, overridesNamespace := found.namespaces[w.namespace]
 		switch {
@@ -87,7 +85,7 @@ func (b *budgets) exportSensitivity(found sensitiveObjects) {
 			b.Metrics.SensitiveWorkloads.WithLabelValues(w.namespace, w.name, w.kind).Set(0)
 		}
 		for _, container := range value.Names {
-			names.OfWorkloads.WithLabelValues(w.namespace, w.name, w.kind, container).Set(1)
+			b.Metrics.SensitiveWorkloadContainers.WithLabelValues(w.namespace, w.name, w.kind, container).Set(1)
 		}
 	}
 }

@@ -22,6 +22,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
@@ -96,13 +97,12 @@ func TestLatencySensitivityOfAWorkload(t *testing.T) {
 				head := event.Head{Type: event.TypeCPUThrottle, Namespace: "shop", WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: container}
 				require.NoError(t, f.Accept(t.Context(), event.Signal{Head: head}))
 
-				ctx := annotation.ForContainer(t.Context(), container)
 				isInherited := c.namespace == container || strings.EqualFold(c.namespace, "true")
 				assert.Equal(t, slices.Contains(c.covered, container), next.LatencySensitive, container)
-				assert.Equal(t, next.LatencySensitive, f.IsLatencySensitive(ctx, "shop", "deployment", "web"), container)
-				assert.False(t, f.IsLatencySensitive(ctx, "shop", "CronJob", "web"))
+				assert.Equal(t, next.LatencySensitive, f.IsLatencySensitive(t.Context(), owner.NewRef("shop", "deployment", "web"), container), container)
+				assert.False(t, f.IsLatencySensitive(t.Context(), owner.NewRef("shop", "CronJob", "web"), container))
 				if container != wholePod {
-					assert.Equal(t, isInherited, f.IsLatencySensitive(ctx, "shop", "Pod", "web"), container)
+					assert.Equal(t, isInherited, f.IsLatencySensitive(t.Context(), owner.NewRef("shop", "Pod", "web"), container), container)
 				}
 			}
 

@@ -13,7 +13,7 @@
 //	429  the object limit is reached, so an immediate retry will not help
 //	503  the store failed; retry after the time in Retry-After
 //
-// Package access checks the token and reads the body before a request reaches these endpoints.
+// The Guard checks the token and reads the body before a request reaches these endpoints.
 package intake
 
 import (

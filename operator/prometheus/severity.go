@@ -17,7 +17,7 @@ import (
 // so the most severe replica needs a nomination of its own.
 
 // likelySevere returns the share of throttled periods of each replica that seems to deserve more than info. The result only
-// nominates a candidate, which package severity then rates.
+// nominates a candidate, which package harm then rates.
 func (s selection) likelySevere(window time.Duration) string {
 	perPod := func(series string) string { return "max by (" + byPod + ") (" + series + ")" }
 	rate := func(counter string) string { // A longer range would understate the rates of a new pod.

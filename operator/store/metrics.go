@@ -9,7 +9,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
@@ -38,10 +37,10 @@ type Metrics struct {
 	SensitiveWorkloads *prometheus.GaugeVec
 	// SensitiveNamespaces has the latency-sensitive namespaces.
 	SensitiveNamespaces *prometheus.GaugeVec
-	sensitiveContainers
+	// These two have a series for each container that an annotation lists. The two gauges above can't have the
+	// label "container", because Prometheus often adds that label to all series of a target.
+	SensitiveWorkloadContainers, SensitiveNamespaceContainers *prometheus.GaugeVec
 }
-
-type sensitiveContainers = annotation.Holder
 
 // NewMetrics registers the metrics.
 func NewMetrics(r prometheus.Registerer) *Metrics {
@@ -95,16 +94,14 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Help: "1 for each namespace whose annotation latency-sensitive is true. It applies to all pods whose workload has no series in " +
 				"workload_latency_sensitive, except for Jobs. Only the replica that holds the lease exposes it.",
 		}, []string{"namespace"}),
-		sensitiveContainers: annotation.Hold(annotation.Gauges{
-			OfWorkloads: factory.NewGaugeVec(prometheus.GaugeOpts{
-				Name: metricPrefix + "workload_container_latency_sensitive",
-				Help: "Like workload_latency_sensitive, but 1 for each listed container.",
-			}, []string{"namespace", "workload", "workload_kind", "container"}),
-			OfNamespaces: factory.NewGaugeVec(prometheus.GaugeOpts{
-				Name: metricPrefix + "namespace_container_latency_sensitive",
-				Help: "Like namespace_latency_sensitive, but 1 for each listed container.",
-			}, []string{"namespace", "container"}),
-		}),
+		SensitiveWorkloadContainers: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "workload_container_latency_sensitive",
+			Help: "Like workload_latency_sensitive, but 1 for each listed container.",
+		}, []string{"namespace", "workload", "workload_kind", "container"}),
+		SensitiveNamespaceContainers: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "namespace_container_latency_sensitive",
+			Help: "Like namespace_latency_sensitive, but 1 for each listed container.",
+		}, []string{"namespace", "container"}),
 	}
 
 	r.MustRegister(m.Active)

@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
@@ -131,8 +131,8 @@ func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
 	for name, staysAnnotated := range map[string]bool{"the load ends": true, "the annotation is removed": false} {
 		b := clusterWithReplicas(t, 1)
 		isAnnotated := true
-		b.cluster.UseLatencySensitivity(func(ctx context.Context, _, _, _ string) bool {
-			return isAnnotated && annotation.ContainerIn(ctx) == "app"
+		b.cluster.UseLatencySensitivity(func(_ context.Context, _ owner.Ref, container string) bool {
+			return isAnnotated && container == "app"
 		})
 
 		webhook := throttledReplica(0, 70, 0.07)

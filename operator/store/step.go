@@ -25,7 +25,7 @@ func (k *Kubernetes) UseBudgets(isOff func(ctx context.Context, namespace, kind,
 }
 
 // UseLatencySensitivity is like UseBudgets for the function that reports whether a workload is latency-sensitive.
-func (k *Kubernetes) UseLatencySensitivity(isSensitive func(ctx context.Context, namespace, kind, name string) bool) {
+func (k *Kubernetes) UseLatencySensitivity(isSensitive func(ctx context.Context, workload owner.Ref, container string) bool) {
 	k.isSensitive = isSensitive
 }
 

@@ -23,6 +23,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
@@ -80,8 +81,8 @@ type storage struct {
 	exclusive *sync.Mutex
 	// reconciling is held while a workload's finding is read and written.
 	reconciling keymutex.KeyMutex
-	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool // may be nil
-	isSensitive func(ctx context.Context, namespace, kind, name string) bool // may be nil
+	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool         // may be nil
+	isSensitive func(ctx context.Context, workload owner.Ref, container string) bool // may be nil
 	readRecords atomic.Pointer[verdict.RecordReader]
 	quotaUse    *quotaUseQueries
 	early       earlyEvidence

@@ -1,4 +1,4 @@
-// Package why finds the cause of a delay in the exporters' records, which package explain fetches. The
+// Package why finds the cause of a delay in the exporters' records, which package enrich fetches. The
 // package does no I/O, so that kubectl gossip can also use it for the recordings stored in findings.
 package why
 

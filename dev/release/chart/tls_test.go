@@ -109,7 +109,7 @@ func TestTLS(t *testing.T) {
 	_, err = sender.Check(t.Context())
 	require.NoError(t, err, "from the exporter to the operator")
 
-	// Package explain tests how the operator uses this file.
+	// Package enrich tests how the operator uses this file.
 	get(t, client(t, promconfig.TLSConfig{CAFile: operator.flag("--exporter.ca-file"), ServerName: exporter.scraped.TLSConfig.ServerName}), "https://"+exporter.address+"/-/ready")
 
 	roots := x509.NewCertPool()

@@ -81,6 +81,10 @@ func (*kernel) OOMKills() (_ map[uint64]bpf.OOMKills, _ error)              { re
 func (*kernel) Network() (_ map[uint64]bpf.Network, _ error)                { return }
 func (*kernel) Security() (_ map[uint64]bpf.Security, _ error)              { return }
 func (*kernel) Kills() (_ map[uint64]bpf.Kill, _ error)                     { return }
+func (*kernel) ThreadSamples() (_ []bpf.ThreadSample, _ error)              { return }
+func (*kernel) Overflows() (_ map[uint64][]bpf.Overflow, _ error)           { return }
+func (*kernel) NonTCPRequests() (_ map[uint64]bpf.Requests, _ error)        { return }
+func (*kernel) OpenRequests() (_ map[uint64]time.Duration, _ error)         { return }
 func (*kernel) SyscallNames() []string                                      { return nil }
 func (*kernel) OverflowsCounted() bool                                      { return false }
 func (*kernel) Maps() []bpf.MapStats                                        { return nil }

@@ -121,7 +121,7 @@ func (o *Operator) Reconcile(c finding.Container) time.Duration {
 
 // ExportAnnotations adds the Deployments' annotations about latency to the metrics. The controller does that every five minutes.
 func (o *Operator) ExportAnnotations() {
-	named := annotation.GaugesOf(o.metrics).OfWorkloads
+	named := o.metrics.SensitiveWorkloadContainers
 	named.Reset()
 	o.metrics.SensitiveWorkloads.Reset()
 

@@ -182,6 +182,9 @@ func (p *player) Programs() []bpf.ProgramStats { return []bpf.ProgramStats{p.req
 func (p *player) Requests() (map[uint64]bpf.Requests, error)       { return maps.Clone(p.requests), nil }
 func (p *player) NonTCPRequests() (map[uint64]bpf.Requests, error) { return maps.Clone(p.nonTCP), nil }
 
+// OpenRequests returns nothing, because a recording has only completed requests.
+func (*player) OpenRequests() (_ map[uint64]time.Duration, _ error) { return }
+
 func (p *player) FollowRequests(ids []uint64) error {
 	p.traced = ids
 	return nil
