@@ -42,10 +42,14 @@ func ConfigMap(name string, file []byte) ([]byte, error) {
 		"apiVersion": "v1",
 		"kind":       "ConfigMap",
 		"metadata": map[string]any{
-			"name":        name,
-			"namespace":   "kernel-gossip",
-			"labels":      map[string]string{"app.kubernetes.io/part-of": "kernel-gossip", "grafana_dashboard": "1"},
-			"annotations": map[string]string{"grafana_folder": "kernel-gossip"},
+			"name":      name,
+			"namespace": "kernel-gossip",
+			"labels":    map[string]string{"app.kubernetes.io/part-of": "kernel-gossip", "grafana_dashboard": "1"},
+			"annotations": map[string]string{
+				"grafana_folder": "kernel-gossip",
+				// Flux would treat Grafana's variables, such as ${datasource}, as its own.
+				"kustomize.toolkit.fluxcd.io/substitute": "disabled",
+			},
 		},
 		"data": map[string]string{name + ".json": string(file)},
 	})

@@ -71,12 +71,12 @@ func TestContents(t *testing.T) {
 		"./usr/share/doc/kernel-gossip/changelog.gz":                     "-rw-r--r--",
 		"./usr/share/doc/kernel-gossip/copyright":                        "-rw-r--r--",
 	}
-	for _, pattern := range []string{"rules/*.rules.yml", "rules/by-workload/*.rules.yml", "dashboards/*.json"} {
+	for pattern, mode := range map[string]string{"rules/*.rules.yml": "-rw-r--r--", "rules/by-workload/*.rules.yml": "lrwxrwxrwx", "dashboards/*.json": "-rw-r--r--"} {
 		names, err := fs.Glob(os.DirFS(".."), pattern)
 		require.NoError(t, err)
 		require.NotEmpty(t, names)
 		for _, name := range names {
-			want["./usr/share/kernel-gossip/"+name] = "-rw-r--r--"
+			want["./usr/share/kernel-gossip/"+name] = mode
 		}
 	}
 	assert.Equal(t, want, files)

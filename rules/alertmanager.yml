@@ -1,25 +1,16 @@
-# A route that turns the alerts of both sets into findings, and inhibitions between the classic alerts.
-# The route is only needed if the operator cannot read from Prometheus. The set "workload" needs no
-# inhibit_rules. This file is a complete, valid configuration. To notify a team, see docs/prometheus.md.
+# A route that turns alerts into findings. It is only needed if the operator cannot read from Prometheus.
+# This file is a complete, valid configuration. To notify a team, see docs/prometheus.md.
 #
-# To add it to your own configuration, copy the receivers, the inhibit_rules and all four routes.
-# Put the first three routes before your own routes, and the last route after them. Replace "default"
+# To add it to your own configuration, copy the receivers and all three routes.
+# Put the first two routes before your own routes, and the last route after them. Replace "default"
 # with the name of your root receiver. WITHOUT THE LAST ROUTE, THESE ALERTS REACH ONLY THE OPERATOR,
 # because Alertmanager uses the root receiver only for alerts that match no other route. The routing
 # of other alerts does not change.
 #
-# If Prometheus sends its alerts directly to the operator, only the routes to "nobody" are needed.
-# See prometheus.yml.
-#
-# Alertmanager reports neither the beginning nor the end of an alert that is silenced, muted by a
-# time interval or inhibited. By default, kube-prometheus-stack inhibits:
-#  - every alert of severity "info", by its alert InfoInhibitor, while its namespace has no warning.
-#    So KernelGossipCPULimitLow, KernelGossipCPUThrottled and others of severity "info"
-#    don't reach the operator this way;
-#  - a warning, while the same alert is critical for another pod of the namespace.
-# The exporters report directly to the operator, but they do not report throttling in less than half
-# of the periods, or KernelGossipWorkloadLimitTooHigh. To get these findings despite the inhibitions,
-# let Prometheus send its alerts directly to the operator. See prometheus.yml.
+# Alertmanager reports neither the beginning nor the end of an alert that is silenced, muted or inhibited.
+# By default, kube-prometheus-stack inhibits every alert of severity "info" while its namespace has no warning.
+# To get the findings of those alerts, let Prometheus send its alerts directly to the operator, as
+# prometheus.yml shows. Then only the route to "nobody" is needed.
 route:
   receiver: default
   routes:
@@ -28,7 +19,7 @@ route:
     - receiver: kernel-gossip-operator
       matchers: &for-the-operator
         # make generate fills this list from the rules. Add the names of your own alerts here.
-        - alertname =~ "KernelGossipCPULimitHarmful|KernelGossipCPULimitLow|KernelGossipWaitingForCPU|KernelGossipDroppingConnections|KernelGossipShortOfMemory|KernelGossipHostTampering|KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipCPUStarved|KernelGossipMetricsLie|KernelGossipMetricsLieBurn|KernelGossipMemoryStalled|KernelGossipOOMKilled|KernelGossipTCPRetransmits|KernelGossipAcceptQueueFull|KernelGossipConnectionsRefused|KernelGossipPacketsDropped|KernelGossipRequestsThrottled|KernelGossipIncomingWorkDelayed|KernelGossipSecurityEvent|KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitUntold|KernelGossipWorkloadLimitTooHigh|KernelGossipWorkloadLimitChanged|CPUThrottlingHigh"
+        - alertname =~ "KernelGossipCPULimitHarmful|KernelGossipCPULimitLow|KernelGossipWaitingForCPU|KernelGossipDroppingConnections|KernelGossipShortOfMemory|KernelGossipHostTampering|KernelGossipMetricsLie|CPUThrottlingHigh"
       group_by: [cluster, namespace, workload, workload_kind, pod, container]
       group_wait: 5s
       group_interval: 30s
@@ -36,9 +27,6 @@ route:
       # annotations. Keep the interval below half of --whisper.alert-silence (2h15m).
       repeat_interval: 5m
       continue: true
-    # This alert only tells the operator that a limit was changed. Nobody needs to be notified.
-    - receiver: nobody
-      matchers: [alertname = "KernelGossipWorkloadLimitChanged"]
     # These alerts show no harm.
     - receiver: nobody
       matchers: [alertname =~ "KernelGossip.+", severity = "info"]
@@ -63,46 +51,3 @@ receivers:
         http_config:
           authorization:
             credentials_file: /var/run/secrets/kernel-gossip/token
-
-# Of the alerts about one container's throttling, only the most severe alert is sent. If the alert about the
-# workload's limit fires, it replaces the alerts about all replicas, unless they are critical. Alerts that report
-# harm, such as delayed requests or restarts, are never inhibited.
-inhibit_rules:
-  - source_matchers: [alertname =~ "KernelGossipWorkloadLimitTooLow|KernelGossipWorkloadLimitUntold"]
-    target_matchers:
-      - &throttling alertname =~ "KernelGossipCPUThrottled|KernelGossipCPUThrottledNeedlessly|KernelGossipMetricsLie|KernelGossipMetricsLieBurn"
-      - severity != "critical"
-    equal: [cluster, namespace, workload, workload_kind, container]
-  - source_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "1h"]
-    target_matchers: [*throttling, window != "1h"]
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "6h"]
-    target_matchers: [*throttling, window !~ "1h|6h"]
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers: [alertname = "KernelGossipMetricsLie"]
-    target_matchers: [*throttling, window !~ "1h|6h", alertname != "KernelGossipMetricsLie"]
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers: [alertname = "KernelGossipCPUThrottledNeedlessly"]
-    target_matchers: [alertname =~ "KernelGossipCPUThrottled|KernelGossipMetricsLieBurn", window !~ "1h|6h"]
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "1d"]
-    target_matchers: [alertname =~ "KernelGossipCPUThrottled|KernelGossipMetricsLieBurn", window !~ "1h|6h|1d"]
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers: [alertname = "KernelGossipCPUThrottled"]
-    target_matchers: [alertname = "KernelGossipMetricsLieBurn", window = "3d"]
-    equal: [cluster, namespace, pod, container, instance]
-  # Of the security alerts about one container, only the most severe alert is sent.
-  - source_matchers:
-      - alertname = "KernelGossipSecurityEvent"
-      - severity = "critical"
-    target_matchers:
-      - alertname = "KernelGossipSecurityEvent"
-      - severity =~ "warning|info"
-    equal: [cluster, namespace, pod, container, instance]
-  - source_matchers:
-      - alertname = "KernelGossipSecurityEvent"
-      - severity = "warning"
-    target_matchers:
-      - alertname = "KernelGossipSecurityEvent"
-      - severity = "info"
-    equal: [cluster, namespace, pod, container, instance]

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -41,11 +40,6 @@ func current(selector string) string {
 	return "timestamp(" + selector + ") > time() - 60"
 }
 
-// withoutCount removes the aggregation from an expression that counts nodes.
-func withoutCount(expr string) string {
-	return regexp.MustCompile(`^count by \([^)]*\) `).ReplaceAllString(expr, "")
-}
-
 // growth applies rate or increase to one of the exporter's CPU counters.
 func growth(function, counter, window string) string {
 	return fmt.Sprintf(`%s(kernel_gossip_cpu_%s_total{exported_container="",exported_pod=""}[%s])`, function, counter, window)
@@ -59,9 +53,8 @@ func periods(function, window string) string {
 
 // throttledPeriods returns the periods in which any quota throttled a container.
 //
-// Older exporters have only the raw counter. After an upgrade, the effective counter covers only a
-// part of the window, so the larger count is closer to the truth. The raw counter of a pod with a
-// pod-level limit is ignored, because it has a different divisor.
+// Before Linux 6.6, the effective counter can be a lower bound, so the larger count is closer to the truth. The raw
+// counter of a pod with a pod-level limit is ignored, because it has a different divisor.
 func throttledPeriods(function, window string) string {
 	return strings.Join([]string{
 		"max without (counter) (",

@@ -13,10 +13,10 @@ const (
 	requestRules  = "kernel-gossip-requests.rules.yml"
 	cpuRules      = "kernel-gossip-cpu.rules.yml"
 	workloadRules = "kernel-gossip-workload.rules.yml"
-	alertRules    = byWorkloadDir + "kernel-gossip-alerts.rules.yml"
+	alertRules    = "kernel-gossip-alerts.rules.yml"
 )
 
-// ruleFile holds the fields that the classic rule files use.
+// ruleFile holds the fields that the generated pages and routes need.
 type ruleFile struct {
 	Groups []group `json:"groups"`
 }
@@ -34,8 +34,6 @@ type rule struct {
 	For         string            `json:"for,omitempty"`
 	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
-
-	file string
 }
 
 // rulesOf returns the rules of some files, sorted by the name of the file.
@@ -46,10 +44,7 @@ func rulesOf(texts map[string][]byte) (all []rule, err error) {
 			return nil, fmt.Errorf("reading %s: %w", name, err)
 		}
 		for _, g := range file.Groups {
-			for _, r := range g.Rules {
-				r.file = name
-				all = append(all, r)
-			}
+			all = append(all, g.Rules...)
 		}
 	}
 	return all, nil

@@ -4,7 +4,8 @@
 # can be used to compare nodes. They are absent if the probe is not attached. Series without the label container
 # belong to a whole pod, and would count its containers twice.
 groups:
-  - name: kernel-gossip-node
+  - name: kernel-gossip-node-details
+    interval: 3m # No alert reads these records.
     rules:
       # Seconds per second that threads waited while other threads, including those of their own container, used the CPU.
       - record: node:kernel_gossip_cpu_contention_seconds:rate5m

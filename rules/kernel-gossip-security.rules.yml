@@ -1,7 +1,8 @@
-# These alerts report unusual actions of running containers. Events that --security.allow-file
+# Unusual actions of running containers. Events that --security.allow-file
 # expects are counted, but raise no alert.
 groups:
   - name: kernel-gossip-security
+    interval: 1m
     rules:
       # The number of security events that are not allowed, by event.
       # A series begins with its first event, so a new series counts in full. After a gap in the scrapes, a series is
@@ -30,45 +31,3 @@ groups:
             increase(kernel_gossip_security_events_total{allowed="false",exported_container="",exported_pod=""}[10m])
               * (max_over_time(kernel_gossip_security_events_total{allowed="false",exported_container="",exported_pod=""}[10m]) > bool min_over_time(kernel_gossip_security_events_total{allowed="false",exported_container="",exported_pod=""}[10m]))
           )
-
-      # These actions change the node's kernel, or make it start a program from the container.
-      - alert: KernelGossipSecurityEvent
-        expr: |
-          sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_security_events:increase10m{event=~"module_load|release_agent_write|core_pattern_write"}) > 0
-        for: 1m
-        labels:
-          severity: critical
-        annotations: &evidence
-          signal_type: security_event
-          period_seconds: "600"
-          # The count of each event, such as "mount=3 ptrace=1".
-          events: '{{ range $i, $event := printf "container:kernel_gossip_security_events:increase10m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q} > 0" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query | sortByLabel "event" }}{{ if $i }} {{ end }}{{ .Labels.event }}={{ .Value | printf "%.0f" }}{{ end }}'
-          # The path is relative to Grafana's URL.
-          dashboard_url: '/d/kernel-gossip-container?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=50'
-          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipSecurityEvent.md
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} tried to load a kernel module or to register a helper program on the host.'
-          description: 'The container performed or attempted one of these actions: loading a kernel module, or opening release_agent or core_pattern for writing. Events during the last 10m: {{ $value | printf "%.0f" }}. The KernelWhisper and the exporter''s page list the processes.'
-
-      - alert: KernelGossipSecurityEvent
-        expr: |
-          sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_security_events:increase10m{event=~"setns|mount|ptrace|bpf|exec_outside_image|privilege_gain"}) > 0
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          <<: *evidence
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} performed an unusual security-related action.'
-          description: 'The container performed or attempted one of these actions: entering a namespace, mounting a file system, tracing a process, using BPF, executing a file that is not in its image, or gaining privileges. Events during the last 10m: {{ $value | printf "%.0f" }}. The KernelWhisper and the exporter''s page list the processes.'
-
-      # These events are less severe, because an application that sandboxes itself also causes
-      # them.
-      - alert: KernelGossipSecurityEvent
-        expr: |
-          sum by (cluster, namespace, pod, container, instance) (container:kernel_gossip_security_events:increase10m{event=~"unshare|clone"}) > 0
-        for: 1m
-        labels:
-          severity: info
-        annotations:
-          <<: *evidence
-          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} (container {{ .Labels.container }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} creates Linux namespaces.'
-          description: 'The container created Linux namespaces, or tried to. This may be a sandbox, or the first step of a container escape. Events during the last 10m: {{ $value | printf "%.0f" }}.'

@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/prometheus/common/model"
@@ -35,61 +34,27 @@ func (r rule) wait() string {
 
 const alertsPage = "docs/alerts.md"
 
-// alertPages returns the page that lists the alerts, by its path in the repository.
-func alertPages(rules []rule, root fs.FS) (map[string][]byte, error) {
-	workload := "| alert | severity | after | meaning |\n|---|---|---|---|\n"
-	classic := "| alert | severity | after |\n|---|---|---|\n"
-	for _, variants := range groupAlerts(rules) {
-		if variants[0].file != alertRules {
-			classic += formatAlert(variants) + "\n"
+// listAlerts returns alertsPage with an up-to-date table.
+func listAlerts(rules []rule, root fs.FS) ([]byte, error) {
+	var table strings.Builder
+	table.WriteString("| alert | severity | after | meaning |\n|---|---|---|---|\n")
+	for _, r := range rules {
+		if r.Alert == "" {
 			continue
 		}
 
-		sentence, err := meaning(root, variants[0].runbook())
+		sentence, err := meaning(root, r.runbook())
 		if err != nil {
 			return nil, err
 		}
-		workload += formatAlert(variants) + " " + sentence + " |\n"
+		fmt.Fprintf(&table, "| [%s](../rules/runbooks/%s) | %s | %s | %s |\n", r.Alert, r.runbook(), r.Labels["severity"], r.wait(), sentence)
 	}
 
 	page, err := fs.ReadFile(root, alertsPage)
 	if err != nil {
 		return nil, err
 	}
-
-	for section, table := range map[string]string{"alerts": workload, "classic alerts": classic} {
-		page, err = insertAlerts(page, section, table)
-		if err != nil {
-			return nil, err
-		}
-	}
-	return map[string][]byte{alertsPage: page}, nil
-}
-
-// groupAlerts groups the alerting rules that have the same name and file.
-func groupAlerts(rules []rule) (groups [][]rule) {
-	for _, r := range rules {
-		i := slices.IndexFunc(groups, func(g []rule) bool { return g[0].Alert == r.Alert && g[0].file == r.file })
-		switch {
-		case i >= 0:
-			groups[i] = append(groups[i], r)
-		case r.Alert != "":
-			groups = append(groups, []rule{r})
-		}
-	}
-	return groups
-}
-
-// formatAlert returns the cells with an alert's name, its severities and its waits.
-func formatAlert(variants []rule) string {
-	var severities, waits []string
-	for _, r := range variants {
-		severities = append(severities, r.Labels["severity"])
-		waits = append(waits, r.wait())
-	}
-
-	return fmt.Sprintf("| [%s](../rules/runbooks/%s) | %s | %s |",
-		variants[0].Alert, variants[0].runbook(), strings.Join(slices.Compact(severities), ", "), strings.Join(slices.Compact(waits), ", "))
+	return insertAlerts(page, table.String())
 }
 
 // meaning returns the first sentence of a runbook.
@@ -107,10 +72,9 @@ func meaning(root fs.FS, name string) (string, error) {
 	return strings.NewReplacer("](../../docs/", "](", "|", `\|`).Replace(sentence), nil
 }
 
-// insertAlerts returns the page with a new table of alerts in the given section.
-func insertAlerts(page []byte, section, table string) ([]byte, error) {
-	begin := "<!-- " + section + " -->\n"
-	end := "<!-- /" + section + " -->"
+// insertAlerts returns the page with a new table of alerts.
+func insertAlerts(page []byte, table string) ([]byte, error) {
+	const begin, end = "<!-- alerts -->\n", "<!-- /alerts -->"
 
 	before, rest, begun := strings.Cut(string(page), begin)
 	_, after, ended := strings.Cut(rest, end)

@@ -1,8 +1,8 @@
 # Use this only if the operator cannot read from Prometheus. Prometheus then sends its alerts to the
 # operator as if it were another Alertmanager. The alerts arrive regardless of silences and
 # inhibitions, and end when Prometheus resolves them. Add this entry next to your own alertmanagers.
-# You do not need the route to the operator in alertmanager.yml. Keep the routes to "nobody", which
-# discard the alerts that show no harm.
+# You do not need the route to the operator in alertmanager.yml. Keep the route to "nobody", which
+# discards the alerts that show no harm.
 #
 # With kube-prometheus-stack, put the entry under
 # prometheus.prometheusSpec.additionalAlertManagerConfigs.

@@ -4,18 +4,12 @@ package rules
 
 import (
 	"embed"
-	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
-	"time"
 
-	"github.com/prometheus/common/model"
 	"sigs.k8s.io/yaml"
 )
 
@@ -30,15 +24,7 @@ const Alertmanager = "alertmanager.yml"
 // these rules.
 const NativeHistograms = "native-histograms/kernel-gossip-native.rules.yml"
 
-// Lean is the path of a rule file in Files. It holds the CPU rules for the exporter's lean profile,
-// and replaces the file with the same base name.
-const Lean = "lean/" + cpuRules
-
-// ByWorkload matches the rule files of the set "workload" in Files. They replace all files that
-// Pattern matches, in both profiles of the exporter.
-const ByWorkload = byWorkloadDir + Pattern
-
-//go:embed *.rules.yml by-workload/*.rules.yml lean/*.rules.yml native-histograms/*.rules.yml alertmanager.yml
+//go:embed *.rules.yml native-histograms/*.rules.yml alertmanager.yml
 var files embed.FS
 
 // Files returns the rule files and the Alertmanager fragment, in the formats that Prometheus and
@@ -46,72 +32,57 @@ var files embed.FS
 func Files() fs.FS { return files }
 
 // Generate returns the generated files by their path relative to rules/. They are the rule files
-// that come from templates or from other rule files, the PrometheusRules, two pages of the docs, and
+// that come from templates, the PrometheusRules, two pages of the docs, and
 // the Alertmanager fragment with the names of the operator's alerts. root is the repository's root
 // directory.
 func Generate(root fs.FS) (map[string][]byte, error) {
-	classic, err := classicFiles()
+	texts, err := currentFiles()
 	if err != nil {
 		return nil, err
 	}
-	classicRules, err := rulesOf(classic)
-	if err != nil {
-		return nil, err
-	}
-	alerts, err := render("alerts.rules.tmpl", classicRules)
-	if err != nil {
-		return nil, err
-	}
-	generated, err := generateByWorkload(classic, alerts, root)
-	if err != nil {
-		return nil, err
-	}
-	workloadSet, err := rulesOf(generated)
+	all, err := rulesOf(texts)
 	if err != nil {
 		return nil, err
 	}
 
-	for name := range classicTemplates() {
-		generated[name] = classic[name]
+	generated := map[string][]byte{"../" + recordsReference: recordsPage(texts)}
+	generated["../"+alertsPage], err = listAlerts(all, root)
+	if err != nil {
+		return nil, err
 	}
-	lean, leanErr := generateLeanRules(classic[cpuRules])
-	generated[Lean] = lean
+	generated[Alertmanager], err = routed(all)
+	if err != nil {
+		return nil, err
+	}
+	for name := range ruleTemplates() {
+		generated[name] = texts[name]
+	}
 
-	native, nativeErr := files.ReadFile(NativeHistograms)
-	all := map[string][]byte{NativeHistograms: native}
-	maps.Copy(all, classic)
-	maps.Copy(all, generated)
-	err = errors.Join(leanErr, nativeErr)
-	for file, text := range all {
+	texts[NativeHistograms], err = files.ReadFile(NativeHistograms)
+	if err != nil {
+		return nil, err
+	}
+	for file, text := range texts {
 		name := strings.TrimSuffix(file, ".rules.yml")
-		manifest, unwritten := PrometheusRule(name, text)
-		generated["manifests/"+name+".yaml"], err = manifest, errors.Join(err, unwritten)
+		generated["manifests/"+name+".yaml"], err = PrometheusRule(name, text)
+		if err != nil {
+			return nil, err
+		}
 	}
 
-	documented := maps.Clone(classic)
-	documented[alertRules] = alerts
-	documentedRules, invalid := rulesOf(documented)
-	pages, unwritten := alertPages(documentedRules, root)
-	fragment, unread := routed(documentedRules)
-	for name, page := range pages {
-		generated["../"+name] = page
-	}
-	generated["../"+recordsReference] = recordsPage(documented, workloadSet, classicRules)
-	generated[Alertmanager] = fragment
-
-	return generated, errors.Join(err, invalid, unwritten, unread)
+	return generated, nil
 }
 
-// classicFiles returns the up-to-date text of the files that Pattern matches.
-func classicFiles() (map[string][]byte, error) {
+// currentFiles returns the up-to-date text of the files that Pattern matches.
+func currentFiles() (map[string][]byte, error) {
 	names, err := fs.Glob(files, Pattern)
 	if err != nil {
 		return nil, err
 	}
 	texts := map[string][]byte{}
 	for _, name := range names {
-		if template, ok := classicTemplates()[name]; ok {
-			texts[name], err = render(template, nil)
+		if template, ok := ruleTemplates()[name]; ok {
+			texts[name], err = render(template)
 		} else {
 			texts[name], err = files.ReadFile(name)
 		}
@@ -123,14 +94,11 @@ func classicFiles() (map[string][]byte, error) {
 }
 
 // routed returns the Alertmanager fragment with an up-to-date route to the operator. The route
-// matches the alerts that have values for the operator, the alerts about workloads, and the alert of kubernetes-mixin.
+// matches the alerts about workloads and containers, and the alert of kubernetes-mixin.
 func routed(rules []rule) ([]byte, error) {
 	var names []string
 	for _, r := range rules {
-		ofWorkloadSet := r.file == alertRules && strings.Contains(r.Annotations["summary"], ".Labels.workload")
-		hasValues := r.Annotations["signal_type"] != "" || r.Annotations["evidence"] != ""
-		becomesFinding := ofWorkloadSet || hasValues || strings.HasPrefix(r.Alert, "KernelGossipWorkload")
-		if becomesFinding && !slices.Contains(names, r.Alert) {
+		if strings.Contains(r.Annotations["summary"], ".Labels.namespace") {
 			names = append(names, r.Alert)
 		}
 	}
@@ -163,46 +131,4 @@ func PrometheusRule(name string, file []byte) ([]byte, error) {
 		return nil, fmt.Errorf("writing PrometheusRule %s: %w", name, err)
 	}
 	return append([]byte("# Generated from rules/"+name+".rules.yml by make generate. Do not edit.\n"), out...), nil
-}
-
-// Scale divides every duration in a rule file by factor, so that alerts in a demo fire in seconds
-// instead of minutes. It changes ranges, `for` clauses, intervals, and the names and texts that
-// contain a duration. It does not change thresholds. Each duration must be a whole number of
-// seconds after the division.
-func Scale(file []byte, factor int) ([]byte, error) {
-	if factor < 1 {
-		return nil, fmt.Errorf("scaling rules by %d: want a factor of at least 1", factor)
-	}
-	if factor == 1 {
-		return file, nil // avoid reformatting durations, such as 7d to 1w
-	}
-	var fault error
-	duration := regexp.MustCompile(`\b(rate|avg|max|increase|ratio_rate|ratio_limit_avg)?(\d+[smhd])\b`)
-	out := duration.ReplaceAllFunc(file, func(match []byte) []byte {
-		parts := duration.FindSubmatch(match)
-		long, err := model.ParseDuration(string(parts[2]))
-		short := time.Duration(long) / time.Duration(factor)
-		if err == nil && short%time.Second != 0 {
-			err = fmt.Errorf("%s / %d is not a whole number of seconds", parts[2], factor)
-		}
-		if err != nil && fault == nil {
-			fault = fmt.Errorf("scaling rules: %w", err)
-		}
-		return append(append([]byte{}, parts[1]...), model.Duration(short).String()...)
-	})
-	// Some durations are plain numbers of seconds. They appear in an annotation, as the divisor of
-	// an increase(), and as the age of an event.
-	seconds := regexp.MustCompile(`(period_seconds: "|[smhd]\][)\s]+/ |time\(\) - )(\d+)\b`)
-	out = seconds.ReplaceAllFunc(out, func(match []byte) []byte {
-		parts := seconds.FindSubmatch(match)
-		n, err := strconv.Atoi(string(parts[2]))
-		if err != nil && fault == nil {
-			fault = fmt.Errorf("scaling a number of seconds: %w", err)
-		}
-		return fmt.Appendf(nil, "%s%d", parts[1], n/factor)
-	})
-	if fault != nil {
-		return nil, fault
-	}
-	return out, nil
 }

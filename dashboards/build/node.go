@@ -119,7 +119,7 @@ func node() Dashboard {
 		),
 		details("Network",
 			series(24, "TCP segments retransmitted", "percentunit", fmt.Sprintf("The containers that retransmitted the largest share of their TCP segments in the last 5 minutes. The line "+
-				"shows the alert threshold of %.0f%%.", 100*limit.NetworkRatio),
+				"marks %.0f%%.", 100*limit.NetworkRatio),
 				q(name, highest(record+"network_retransmits:ratio_rate5m", of))).few().drawn(limit.NetworkRatio),
 			series(25, "Packets dropped outside containers, per second", "short", "Dropped packets that cannot be attributed to a container, by drop reason. These packets have no socket "+
 				"and are in a shared network namespace, such as the node's.",

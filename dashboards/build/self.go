@@ -22,7 +22,7 @@ func self() Dashboard {
 	return newDashboard(UIDSelf, "kernel-gossip / Exporter and operator",
 		"The cost of kernel-gossip, the health of its parts, and lost events. This dashboard explains why metrics are absent elsewhere.",
 		[]variable{instance(`{__name__=~"kernel_gossip_(exporter|operator)_build_info"}`)},
-		[]annotation{alerts(firing(selector), firing(inCluster+`instance="", workload="", alertname!="KernelGossipRestartedByCPULimit"`))},
+		[]annotation{alerts(firing(selector), firing(inCluster+`instance="", workload=""`))},
 		section{title: "Now", panels: []*Panel{
 			stat(1, "Exporters", count, "Exporters that are scraped. There is one per node.", "count("+exporter+"build_info"+of+")"),
 			stat(2, "Probes not attached", count,

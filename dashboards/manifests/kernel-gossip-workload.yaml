@@ -7,6 +7,7 @@ kind: ConfigMap
 metadata:
   annotations:
     grafana_folder: kernel-gossip
+    kustomize.toolkit.fluxcd.io/substitute: disabled
   labels:
     app.kubernetes.io/part-of: kernel-gossip
     grafana_dashboard: "1"

@@ -73,7 +73,7 @@ const (
 )
 
 // EvictsOnlyUnusedCache reports whether reclaim only drops file data that the container does not read again,
-// as in a backup. Such data fills any limit, so the stalls show no lack of memory. KernelGossipMemoryStalled has
+// as in a backup. Such data fills any limit, so the stalls show no lack of memory. KernelGossipShortOfMemory has
 // the same rule.
 func (m Memory) EvictsOnlyUnusedCache() bool {
 	rereadPerSecond := m.RefaultedBytes.Over(m.PeriodSeconds).Else(m.RefaultedBytesPerSecond)

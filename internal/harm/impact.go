@@ -16,12 +16,11 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// These are the thresholds of KernelGossipCPUStarved, KernelGossipMemoryStalled and
-// KernelGossipAcceptQueueFull.
+// These are the alerts' thresholds in percent.
 const (
-	minWaitingPercent     = 50
-	minMemoryStallPercent = 10
-	minDroppedPercent     = 5
+	minWaitingPercent     = 100 * limit.StarvedRatio
+	minMemoryStallPercent = 100 * limit.StalledRatio
+	minDroppedPercent     = 100 * limit.NetworkRatio
 )
 
 // noise is the share by which a delay varies under a constant load.

@@ -1,8 +1,6 @@
 package limit
 
-// These are the thresholds of the alerts. The rule files contain them as literal numbers, and a
-// test checks that those numbers match these constants. The dashboards use these constants for
-// their threshold lines.
+// These are the thresholds of the alerts. The rules' templates, the dashboards and the programs' views all read them.
 const (
 	// ThrottledRatio is the share of throttled periods above which a container
 	// counts as throttled. It is the threshold of kubernetes-mixin's
@@ -14,8 +12,6 @@ const (
 	// ActivePeriods is a minimum rate of CPU periods per second. If a container runs in fewer
 	// periods, its throttle ratio is not meaningful.
 	ActivePeriods = 1
-	// BurnBudget is the share of throttled periods that is acceptable in the long term.
-	BurnBudget = 0.05
 	// ReportedAge is the maximum age of a reported usage, in seconds. An older value does not
 	// describe the last five minutes.
 	ReportedAge = 120
@@ -28,23 +24,24 @@ const (
 	// WaitByRatio applies to throttled containers. Such a container also counts as starved if other
 	// containers cause this share of its waiting time.
 	WaitByRatio = 0.5
-	// NeedlessRatio is the threshold of KernelGossipCPUThrottledNeedlessly. It is the share of the
-	// throttled time in which the CPU was idle.
-	NeedlessRatio = 0.5
+	// StillStarvedFactor is the ratio of recent waiting to running above which starvation continues.
+	StillStarvedFactor = 0.5
 	// StalledRatio is the threshold for memory stalls. A container counts as stalled if it waits
 	// for memory for more than this share of the time.
 	StalledRatio = 0.1
-	// NetworkRatio is the share of failed traffic above which the network alerts fire.
+	// DirectReclaimRatio is the share of the reclaim time above which the node, and not a limit, causes the stalls.
+	DirectReclaimRatio = 0.5
+	// NetworkRatio is the share of failed traffic above which the failures count as harm.
 	NetworkRatio = 0.05
 	// NetworkEvents is a minimum rate of network failures per second. Below it, the share of failed
 	// traffic is not meaningful.
 	NetworkEvents = 0.05
 	// MapFullRatio is the share of a BPF map's capacity above which the map counts as full.
 	MapFullRatio = 0.9
+	// MinScrapes is the number of scrapes in 15 minutes below which some rules lack samples.
+	MinScrapes = 12
+	// StaleSeconds is the age of Prometheus's last response at which the findings are stale.
+	StaleSeconds = 600
+	// MinKnownPeriods is the number of periods in an hour below which the hour shows no demand.
+	MinKnownPeriods = 600
 )
-
-// BurnRates returns the thresholds of KernelGossipMetricsLieBurn, by window. Each threshold is a
-// multiple of BurnBudget.
-func BurnRates() map[string]float64 {
-	return map[string]float64{"1h": 14.4, "6h": 6, "1d": 3, "3d": 1}
-}

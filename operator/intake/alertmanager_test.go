@@ -102,7 +102,7 @@ func TestAlerts(t *testing.T) {
 		"a hexadecimal limit":                  {alert: alertJSON("firing", ours, figure+`,"limit_cores":"0x1p0"`, started), result: "invalid", says: "alerts[0].annotations.limit_cores"},
 		"a percentage out of range":            {alert: alertJSON("firing", ours, `"throttle_percentage":"250"`, started), result: "invalid", says: "between 0 and 100"},
 		"an unknown signal":                    {alert: alertJSON("firing", ours, `"signal_type":"gossip"`, started), result: "invalid", says: "alerts[0].type"},
-		"starvation without a wait percentage": {alert: alertJSON("firing", `"alertname":"KernelGossipCPUStarved","namespace":"a","pod":"b"`, `"runqueue_wait_percent":""`, started), result: "invalid", says: "runqueue_wait_percent"},
+		"starvation without a wait percentage": {alert: alertJSON("firing", `"alertname":"CPUStarved","signal":"cpu_starvation","namespace":"a","pod":"b"`, `"runqueue_wait_percent":""`, started), result: "invalid", says: "runqueue_wait_percent"},
 		"no status":                            {alert: alertJSON("", ours, figure, started), result: "invalid", says: "alerts[0].status"},
 		"no start":                             {alert: alertJSON("firing", ours, figure, `"endsAt":"0001-01-01T00:00:00Z"`), result: "invalid", says: "alerts[0].timestamp"},
 		"start in words":                       {alert: alertJSON("firing", ours, figure, `"startsAt":"yesterday"`), result: "invalid", says: "alerts[0].startsAt"},
@@ -112,7 +112,7 @@ func TestAlerts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := newBed(Options{HostNamespace: "own"})
-			good := alertJSON("firing", `"alertname":"KernelGossipCPUThrottled","namespace":"shop","pod":"z-good"`, figure, started)
+			good := alertJSON("firing", `"alertname":"KernelGossipMetricsLie","namespace":"shop","pod":"z-good"`, figure, started)
 			b.alerts(t, PathAlertmanager, c.alert, good)
 			if c.result == "stored" {
 				require.Len(t, b.got, 2)

@@ -30,15 +30,8 @@ func (a *alert) hasThrottleRatio() bool {
 }
 
 // readEvidence returns the alert's values by container, or an *event.InvalidError.
-func (a *alert) readEvidence() (all map[string]v1alpha1.WorkloadEvidence, err error) {
-	text := a.Annotations["evidence"]
-	if a.isAboutLatency() {
-		var e v1alpha1.WorkloadEvidence
-		e, err = parseValues(strings.Fields(text))
-		all = map[string]v1alpha1.WorkloadEvidence{a.Labels["container"]: e}
-	} else {
-		all, err = parseLimitEvidence(text)
-	}
+func (a *alert) readEvidence() (map[string]v1alpha1.WorkloadEvidence, error) {
+	all, err := parseLimitEvidence(a.Annotations["evidence"])
 	if err != nil {
 		return nil, &event.InvalidError{Field: "annotations.evidence", Problem: err.Error()}
 	}

@@ -11,9 +11,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
-const delayed = `"alertname":"KernelGossipIncomingWorkDelayed","namespace":"shop","pod":"web","container":"app","workload":"web"`
+const harmedService = `"alertname":"KernelGossipCPULimitHarmful","namespace":"web1","workload":"/web.service","workload_kind":"Cgroup"`
 
-func TestValuesOfALatencyAlert(t *testing.T) {
+// serviceEvidence returns the annotation with the given values of harmedService.
+func serviceEvidence(values string) string {
+	return `"evidence":"/web.service/` + strings.Join(strings.Fields(values), " /web.service/") + `"`
+}
+
+func TestValuesOfAHarmedService(t *testing.T) {
 	for evidence, want := range map[string]*event.CPU{
 		"":                                {},
 		"limit=NaN later=1":               {},
@@ -27,7 +32,7 @@ func TestValuesOfALatencyAlert(t *testing.T) {
 		"limit":     nil,
 	} {
 		b := newBed(Options{})
-		response := b.alerts(t, PathAlertmanager, alertJSON("firing", delayed, `"evidence":"work_delayed=0.1 throttled_5m=0.22 `+evidence+`"`, started))
+		response := b.alerts(t, PathAlertmanager, alertJSON("firing", harmedService, serviceEvidence("work_delayed=0.1 throttled_5m=0.22 "+evidence), started))
 		if want == nil {
 			assert.Contains(t, response, "1 invalid", evidence)
 			continue
@@ -41,19 +46,12 @@ func TestValuesOfALatencyAlert(t *testing.T) {
 	}
 }
 
-func TestALatencyAlertOfEarlierRulesIsExplained(t *testing.T) {
-	b := newBed(Options{})
-	b.alerts(t, PathAlertmanager, alertJSON("firing", delayed, "", started))
-
-	require.Len(t, b.got, 1)
-	assert.Equal(t, &event.Alert{Name: "KernelGossipIncomingWorkDelayed"}, b.got[0].Alert)
-	assert.Nil(t, b.got[0].CPU)
-}
-
 func TestAThrottlingAlertDoesNotEraseADelay(t *testing.T) {
-	latency := alertJSON("firing", delayed, `"evidence":"work_delayed=0.1 throttled_5m=0.22"`, started)
+	latency := alertJSON("firing", harmedService, serviceEvidence("work_delayed=0.1 throttled_5m=0.22"), started)
 	ended := strings.Replace(latency, "firing", "resolved", 1)
-	newer := alertJSON("firing", ours, figure, strings.Replace(started, "11:30", "11:40", 1))
+	withoutDelay := alertJSON("firing", harmedService, serviceEvidence("throttled_5m=0.22"), started)
+	hidden := strings.Replace(harmedService, "CPULimitHarmful", "MetricsLie", 1)
+	newer := alertJSON("firing", hidden, figure, strings.Replace(started, "11:30", "11:40", 1))
 
 	b := newBed(Options{})
 	for _, step := range []struct {
@@ -65,6 +63,8 @@ func TestAThrottlingAlertDoesNotEraseADelay(t *testing.T) {
 		{"another group repeats the throttling", "b", []string{newer}, true},
 		{"the latency alert is silenced", "a", []string{newer}, false},
 		{"the silence ends", "a", []string{newer, latency}, true},
+		{"the delay ends", "a", []string{withoutDelay}, false},
+		{"the delay returns", "a", []string{latency}, true},
 		{"the latency alert ends", "a", []string{ended, newer}, false},
 	} {
 		b.post(t, PathAlertmanager, `{"version":"4","groupKey":"`+step.group+`","alerts":[`+strings.Join(step.alerts, ",")+`]}`)

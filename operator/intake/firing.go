@@ -1,6 +1,10 @@
 package intake
 
-import "time"
+import (
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
+)
 
 const (
 	// maxFiring is the maximum number of firing alerts that are tracked. It allows several alerts
@@ -62,17 +66,25 @@ func (in *Intake) firingSubjects(latest *notificationID) map[subjectKey]bool {
 	return subjects
 }
 
-// hasLatencyAlert reports whether an alert about latency fires for a subject. Such an alert has a second entry in
-// in.firing, whose identity is the alert's name.
-func (in *Intake) hasLatencyAlert(subject subjectKey, latest *notificationID) bool {
-	for _, name := range latencyAlerts() {
-		value, isTracked := in.firing.Get(firingAlert{subject, name})
-		lastListedIn, _ := value.(*notificationID)
-		isSilenced := latest != nil && latest.supersedes(lastListedIn)
-		if isTracked && !isSilenced {
-			return true
-		}
+// trackDelay gives the warning a second entry in in.firing while it shows a delay. That entry's identity is the alert's name.
+func (in *Intake) trackDelay(s event.Signal, a *alert, notification *notificationID) {
+	if a.Labels["alertname"] != harmfulAlert {
+		return
 	}
 
-	return false
+	key := firingAlert{subjectOf(s), harmfulAlert}
+	if strengthOf(s) == showsDelay {
+		in.trackFiring(key, a, notification)
+	} else {
+		in.firing.Remove(key)
+	}
+}
+
+// hasDelayAlert reports whether a warning that shows a delay fires for a subject.
+func (in *Intake) hasDelayAlert(subject subjectKey, latest *notificationID) bool {
+	value, isTracked := in.firing.Get(firingAlert{subject, harmfulAlert})
+	lastListedIn, _ := value.(*notificationID)
+	isSilenced := latest != nil && latest.supersedes(lastListedIn)
+
+	return isTracked && !isSilenced
 }

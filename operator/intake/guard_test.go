@@ -71,8 +71,8 @@ func TestWhoMayReport(t *testing.T) {
 			`"namespace"`, `"cgroup_path":"/system.slice/kubelet.service","namespace"`).Replace(throttled)
 	}
 	const (
-		serviceAlert  = `"alertname":"KernelGossipCPUThrottled","container":"/system.slice/kubelet.service"`
-		workloadAlert = `"alertname":"KernelGossipWorkloadLimitTooLow","workload":"web","workload_kind":"Deployment","container":"app"`
+		serviceAlert  = `"alertname":"KernelGossipMetricsLie","container":"/system.slice/kubelet.service"`
+		workloadAlert = `"alertname":"KernelGossipCPULimitHarmful","workload":"web","workload_kind":"Deployment","container":"app"`
 	)
 	trusted, unverified := senders{{}}, senders{{Unverified: true, PodsOnly: true}}
 	byExporter, byN1, byTenant := senders{{Reporter: exporter}}, senders{{Reporter: exporter, OnlyNode: "n1"}}, senders{{Reporter: tenant, PodsOnly: true}}

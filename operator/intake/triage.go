@@ -135,9 +135,7 @@ func (in *Intake) triageAlerts(ctx context.Context, request alertRequest) (*tria
 			}
 		default:
 			in.trackFiring(firingAlert{subjectOf(signal), a.labelsHash()}, &a, request.notification)
-			if a.isAboutLatency() {
-				in.trackFiring(firingAlert{subjectOf(signal), latencyAlert(a.Labels["alertname"])}, &a, request.notification)
-			}
+			in.trackDelay(signal, &a, request.notification)
 			triaged.signals.add(signal)
 		}
 	}
@@ -187,12 +185,12 @@ func (in *Intake) ignoreEarlyResolutions(triaged *triagedAlerts, notification *n
 	triaged.ignored += before - len(triaged.workloads)
 }
 
-// ignoreWeakerAlerts drops each alert about throttling whose finding has a firing alert about latency. Otherwise,
+// ignoreWeakerAlerts drops each alert about throttling whose finding has a firing alert about a delay. Otherwise,
 // the finding would lose its delay until that alert is repeated.
 func (in *Intake) ignoreWeakerAlerts(triaged *triagedAlerts, notification *notificationID) {
 	for subject, signal := range triaged.signals {
 		lacksDelay := signal.Type == event.TypeCPUThrottle && strengthOf(signal.Signal) == showsProblem
-		if lacksDelay && in.hasLatencyAlert(subject, notification) {
+		if lacksDelay && in.hasDelayAlert(subject, notification) {
 			triaged.ignored += signal.alertCount
 			delete(triaged.signals, subject)
 		}
@@ -216,15 +214,9 @@ func firingFirst(reports []workload.Report) []workload.Report {
 // convertAlert converts an alert to a signal. If the alert is about a workload's limit, it returns
 // reports instead, and the signal has only its namespace set.
 func (in *Intake) convertAlert(a *alert) (event.Signal, []workload.Report, error) {
-	if in.opts.Workloads != nil && !a.isAboutService() {
-		inNamespace := event.Signal{Head: event.Head{Namespace: a.Labels["namespace"]}}
-		if a.isAboutLimit() && a.hasPodTemplate() {
-			reports, err := a.limitReports()
-			return inNamespace, reports, err
-		}
-		if r, isWorkloadAlert, err := workload.Decode(a.Labels, a.Annotations, a.Status == "firing", a.StartsAt); isWorkloadAlert {
-			return inNamespace, []workload.Report{r}, err
-		}
+	if in.opts.Workloads != nil && a.isAboutLimit() && a.hasPodTemplate() && !a.isAboutService() {
+		reports, err := a.limitReports()
+		return event.Signal{Head: event.Head{Namespace: a.Labels["namespace"]}}, reports, err
 	}
 
 	s, err := a.toSignal(in.opts.HostNamespace, in.opts.Now())
@@ -237,7 +229,7 @@ func (in *Intake) convertAlert(a *alert) (event.Signal, []workload.Report, error
 type permission struct{ refused, unverified bool }
 
 // batch merges a notification's alerts if they belong to the same finding, such as
-// KernelGossipCPUThrottled and KernelGossipMetricsLie for one container.
+// KernelGossipCPULimitHarmful and KernelGossipMetricsLie for one service.
 type batch map[subjectKey]*mergedSignal
 
 type mergedSignal struct {
@@ -261,21 +253,13 @@ func subjectOf(s event.Signal) subjectKey {
 	return key
 }
 
-// workloadSubject returns the key under which a workload's alert is tracked. Pod holds the workload's name.
+// workloadSubject returns the key under which a workload's alert is tracked. Pod holds the workload's name. The key has no
+// container, because the alert ends for all containers at once.
 func workloadSubject(r workload.Report) subjectKey {
-	if r.Alert != "" { // An alert of the set "workload" ends for all containers at once.
-		return subjectKey{
-			Subject:    event.Subject{Namespace: r.Namespace, Pod: r.Name},
-			kind:       r.Kind,
-			alert:      r.Alert,
-			unverified: r.Unverified,
-		}
-	}
-
 	return subjectKey{
-		Subject:    event.Subject{Namespace: r.Namespace, Pod: r.Name, Container: r.Container},
+		Subject:    event.Subject{Namespace: r.Namespace, Pod: r.Name},
 		kind:       r.Kind,
-		alert:      string(r.Finding),
+		alert:      r.Alert,
 		unverified: r.Unverified,
 	}
 }

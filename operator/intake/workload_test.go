@@ -21,11 +21,11 @@ func (w *workloads) AcceptWorkload(_ context.Context, r workload.Report) error {
 func TestAlertsAboutWorkloads(t *testing.T) {
 	var got workloads
 	b := newBed(Options{Workloads: &got})
-	const labels = `"alertname":"KernelGossipWorkloadLimitTooLow","namespace":"shop","workload":"web","workload_kind":"Deployment","container":"app"`
+	const labels = `"alertname":"KernelGossipCPULimitHarmful","namespace":"shop","workload":"web","workload_kind":"Deployment"`
 	of := func(server, status string) string {
-		return alertJSON(status, labels+`,"replica":"`+server+`"`, figure+`,"needed_limit_cores":"1.2"`, started)
+		return alertJSON(status, labels+`,"replica":"`+server+`"`, `"evidence":"app/recommended=1.2"`, started)
 	}
-	assert.Contains(t, b.alerts(t, PathAlertmanager, of("a", "firing"), alertJSON("firing", labels, "", started)), "1 stored, 1 invalid")
+	assert.Contains(t, b.alerts(t, PathAlertmanager, of("a", "firing"), alertJSON("firing", labels, `"evidence":"1.2"`, started)), "1 stored, 1 invalid")
 	assert.Contains(t, b.alerts(t, PathAlertmanager, of("b", "firing")), "1 stored")
 	assert.Contains(t, b.alerts(t, PathAlertmanager, of("a", "resolved")), "1 ignored")
 	assert.Contains(t, b.alerts(t, PathAlertmanager, of("b", "firing"), of("a", "resolved")), "1 ignored")

@@ -8,27 +8,14 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// This file reads the alerts of the set "workload", and the classic alerts about latency. An alert about a workload's
-// CPU limit becomes a report for the workload's finding. The set's other alerts are explained like the user's own alerts.
+// This file reads kernel-gossip's alerts about workloads. An alert about a workload's CPU limit becomes a report for
+// the workload's finding. The other alerts are explained like the user's own alerts.
 
-// latencyAlert is the name of a classic alert about delayed requests. Its labels identify one container of a workload
-// or a pod, or a cgroup outside of pods.
-type latencyAlert string
-
-func latencyAlerts() []latencyAlert {
-	return []latencyAlert{"KernelGossipRequestsThrottled", "KernelGossipIncomingWorkDelayed"}
-}
-
-func (a *alert) isAboutLatency() bool {
-	return slices.Contains(latencyAlerts(), latencyAlert(a.Labels["alertname"]))
-}
+const harmfulAlert = "KernelGossipCPULimitHarmful"
 
 // isAboutLimit reports whether the alert blames the CPU limit of a whole workload.
 func (a *alert) isAboutLimit() bool {
-	if a.isAboutLatency() {
-		return a.Labels["workload"] != "" && a.Labels["pod"] == ""
-	}
-	return slices.Contains([]string{"KernelGossipCPULimitHarmful", "KernelGossipCPULimitLow"}, a.Labels["alertname"])
+	return slices.Contains([]string{harmfulAlert, "KernelGossipCPULimitLow"}, a.Labels["alertname"])
 }
 
 // isAboutWorkload reports whether the alert is one of those that this file reads, and is about a whole workload.
@@ -59,10 +46,7 @@ func (a *alert) limitReports() ([]workload.Report, error) {
 	}
 
 	if !report.Firing || !a.hasEvidence() { // The annotations of a resolved alert are outdated.
-		report.UnknownContainer = !a.isAboutLatency()
-		if !report.UnknownContainer {
-			report.Container = a.Labels["container"]
-		}
+		report.UnknownContainer = true
 		return []workload.Report{report}, report.Validate()
 	}
 

@@ -87,7 +87,7 @@ func clusterWith(t *testing.T, objects []string, unreadable string, err error) *
 // is based on a week of data.
 func needing(t *testing.T, change func(*workload.Report)) workload.Report {
 	t.Helper()
-	r := alert(t, workload.AlertTooLow, map[string]string{"throttle_percentage": "40", "limit_cores": "0.5", "needed_limit_cores": "1.2", "observed_hours": "168", "week_covered": "1"})
+	r := reportAbout(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{ThrottlePercentage: new(40.0), CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2), ObservedHours: new(168.0), WeekCovered: true})
 	if change != nil {
 		change(&r)
 	}

@@ -20,20 +20,15 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// alert returns the report for an alert about a container of the Deployment web.
-func alert(t *testing.T, name string, annotations map[string]string) workload.Report {
-	t.Helper()
-	r, _, err := workload.Decode(map[string]string{
-		"alertname": name, "namespace": "shop", "workload": "web", "workload_kind": "Deployment", "container": "app",
-	}, annotations, true, noon())
-	require.NoError(t, err)
-	return r
+// reportAbout returns a report about a container of the Deployment web.
+func reportAbout(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) workload.Report {
+	return workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Finding: finding, Firing: true, Started: noon(), Evidence: e}
 }
 
 func tooLow(t *testing.T) workload.Report {
 	t.Helper()
-	return alert(t, workload.AlertTooLow, map[string]string{
-		"throttle_percentage": "40", "budget_percentage": "1", "limit_cores": "0.5", "needed_limit_cores": "1.2", "request_cores": "0.5", "needed_request_cores": "0.8",
+	return reportAbout(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: new(40.0), BudgetPercentage: new(1.0), CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2), CPURequestCores: new(0.5), NeededCPURequestCores: new(0.8),
 	})
 }
 
@@ -64,7 +59,7 @@ func TestWorkloadsInACluster(t *testing.T) {
 	assert.Contains(t, w.Status.Patch, "requests:\n            cpu: 1200m", "the template is Guaranteed")
 	assert.Contains(t, w.Status.Recommendations[len(w.Status.Recommendations)-1].SuggestedValue, "averageUtilization: 33")
 
-	w = b.sendWorkload(alert(t, workload.AlertChanged, map[string]string{"throttle_percentage": "3", "limit_cores": "1.2"}))
+	w = b.sendWorkload(reportAbout("", v1alpha1.WorkloadEvidence{ThrottlePercentage: new(3.0), CPULimitCores: new(1.2)}))
 	require.Len(t, w.Status.Changes, 1)
 	assert.Equal(t, new(1.0), w.Status.Changes[0].PredictedPercentage)
 	assert.Equal(t, new(3.0), w.Status.Changes[0].MeasuredPercentage)
@@ -79,8 +74,8 @@ func TestWorkloadsInACluster(t *testing.T) {
 func TestAWorkloadsChangedLimitIsKept(t *testing.T) {
 	b := inCluster(t, interceptor.Funcs{}, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}})
 	b.sendWorkload(tooLow(t))
-	w := b.sendWorkload(alert(t, workload.AlertTooLow, map[string]string{
-		"throttle_percentage": "20", "budget_percentage": "1", "limit_cores": "0.8", "needed_limit_cores": "1.2",
+	w := b.sendWorkload(reportAbout(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: new(20.0), BudgetPercentage: new(1.0), CPULimitCores: new(0.8), NeededCPULimitCores: new(1.2),
 	}))
 	require.Len(t, w.Status.Changes, 1)
 	assert.Equal(t, 0.5, w.Status.Changes[0].FromCores)

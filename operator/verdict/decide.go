@@ -218,7 +218,7 @@ func (in Input) ignores(r Report) bool {
 	return (r.Unverified && wasVerified) || in.repeatsPoll(r.Observation)
 }
 
-// endsUnverifiedAlert reports whether a report only withdraws an alert of the set "workload" that was
+// endsUnverifiedAlert reports whether a report only withdraws a named alert that was
 // sent without a token. If that report were ignored, the alert would outlast the verified evidence.
 func (in Input) endsUnverifiedAlert(r Report) bool {
 	return !r.Firing && r.Alert != "" && slices.ContainsFunc(Observations(in.Previous), func(o v1alpha1.Observation) bool {

@@ -14,48 +14,40 @@ import (
 
 func noon() time.Time { return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC) }
 
-func about(alert string) map[string]string {
-	return map[string]string{"alertname": alert, "namespace": "shop", "workload": "web", "workload_kind": "Deployment", "container": "app"}
+// about returns a report about the container app of the Deployment shop/web.
+func about(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) Report {
+	return Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Finding: finding, Firing: true, Started: noon(), Evidence: e}
 }
 
 // low returns a report about a Deployment with a limit of 500m that needs 1.2 cores.
 func low(t *testing.T) Report {
 	t.Helper()
-	r, ours, err := Decode(about(AlertTooLow), map[string]string{
-		"throttle_percentage": "19.2", "budget_percentage": "1", "limit_cores": "0.5", "needed_limit_cores": "1.187", "needed_limit_low_cores": "1.1",
-		"needed_limit_high_cores": "1.3", "worst_pod": "web-7d4b9c-x2x4q", "worst_throttle_percentage": "61", "replicas": "10", "period_seconds": "3600",
-		"request_cores": "0.25", "needed_request_cores": "0.5", "curve": "0.8=5 1.9=0.1", "memory_limit_bytes": "<no value>",
-	}, true, noon())
-	require.NoError(t, err)
-	require.True(t, ours)
-	return r
+	return about(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: new(19.2), BudgetPercentage: new(1.0), PeriodSeconds: new(3600.0), CPULimitCores: new(0.5),
+		NeededCPULimitCores: new(1.187), NeededCPULimitLowCores: new(1.1), NeededCPULimitHighCores: new(1.3),
+		WorstPod: "web-7d4b9c-x2x4q", WorstThrottlePercentage: new(61.0), Replicas: new(int64(10)),
+		CPURequestCores: new(0.25), NeededCPURequestCores: new(0.5),
+		Curve: []v1alpha1.CurvePoint{{LimitCores: 0.8, ThrottlePercentage: 5}, {LimitCores: 1.9, ThrottlePercentage: 0.1}},
+	})
 }
 
-func TestDecodeRejectsInvalidAlerts(t *testing.T) {
-	_, ours, err := Decode(about("KernelGossipMetricsLie"), nil, true, noon())
-	require.NoError(t, err)
-	assert.False(t, ours)
-	for says, change := range map[string]func(labels, annotations map[string]string){
-		"labels.workload:":                    func(l, _ map[string]string) { l["workload"] = "web; touch x" },
-		"labels.workload_kind:":               func(l, _ map[string]string) { l["workload_kind"] = "" },
-		"labels.container:":                   func(l, _ map[string]string) { l["container"] = "a.b" },
-		"annotations.throttle_percentage: is": func(_, a map[string]string) { delete(a, "throttle_percentage") },
-		"annotations.limit_cores: must":       func(_, a map[string]string) { a["limit_cores"] = "-1" },
-		"annotations.limit_cores: want":       func(_, a map[string]string) { a["limit_cores"] = "1 core" },
-		"annotations.curve: want points":      func(_, a map[string]string) { a["curve"] = "1:2" },
+func TestInvalidNamesAreRejected(t *testing.T) {
+	require.NoError(t, low(t).Validate())
+
+	for says, change := range map[string]func(*Report){
+		"labels.workload:":      func(r *Report) { r.Name = "web; touch x" },
+		"labels.workload_kind:": func(r *Report) { r.Kind = "" },
+		"labels.container:":     func(r *Report) { r.Container = "a.b" },
 	} {
-		labels, annotations := about(AlertTooLow), map[string]string{"throttle_percentage": "50"}
-		change(labels, annotations)
-		_, ours, err := Decode(labels, annotations, true, noon())
-		assert.True(t, ours)
-		assert.ErrorContains(t, err, says)
+		r := low(t)
+		change(&r)
+		assert.ErrorContains(t, r.Validate(), says)
 	}
 }
 
 // A CronJob between its runs has no throttle ratio.
 func TestAMissingThrottleRatioStaysUnknown(t *testing.T) {
-	r, _, err := Decode(about(AlertTooLow), map[string]string{"throttle_percentage": "", "limit_cores": "0.2", "needed_limit_cores": "1.1"}, true, noon())
-	require.NoError(t, err)
+	r := about(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), NeededCPULimitCores: new(1.1)})
 
 	w, _ := Merge(nil, Template{}, r, noon())
 	assert.Nil(t, w.Spec.Evidence.ThrottlePercentage)
@@ -162,35 +154,34 @@ func TestARolloutIsChecked(t *testing.T) {
 	resolved.Firing = false
 	w, _ = Merge(w, Template{}, resolved, noon().Add(time.Hour))
 	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
-	changed := func(limit, throttled string) Report {
-		r, _, err := Decode(about(AlertChanged), map[string]string{"limit_cores": limit, "throttle_percentage": throttled}, true, noon())
-		require.NoError(t, err)
-		return r
+	changed := func(limit, throttled float64) Report {
+		return about("", v1alpha1.WorkloadEvidence{CPULimitCores: &limit, ThrottlePercentage: &throttled})
 	}
-	w, first := Merge(w, Template{}, changed("1.2", "1.8"), noon().Add(time.Hour))
+	w, first := Merge(w, Template{}, changed(1.2, 1.8), noon().Add(time.Hour))
 	require.NotNil(t, first)
 	require.Len(t, w.Status.Changes, 1)
 	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase, "it is no finding")
 	assert.Equal(t, "the CPU limit went from 500m to 1200m; 19.2% of periods were throttled before; the prediction for the new limit was 1.0%; 1.8% of periods are throttled now", Summary(w.Status.Changes[0]))
-	w, again := Merge(w, Template{}, changed("1.2", "0.9"), noon().Add(2*time.Hour))
+	w, again := Merge(w, Template{}, changed(1.2, 0.9), noon().Add(2*time.Hour))
 	assert.Nil(t, again, "it counts once")
 	assert.Equal(t, 0.9, *w.Status.Changes[0].MeasuredPercentage)
-	w, _ = Merge(w, Template{}, changed("0.65", "11"), noon().Add(3*time.Hour))
+	w, _ = Merge(w, Template{}, changed(0.65, 11), noon().Add(3*time.Hour))
 	require.Len(t, w.Status.Changes, 2)
 	assert.InDelta(t, 12.1, *w.Status.Changes[1].PredictedPercentage, 0.01, "between 19.2 at 500m and 5 at 800m")
 
-	none, _ := Merge(nil, Template{}, changed("1", "0"), noon())
+	none, _ := Merge(nil, Template{}, changed(1, 0), noon())
 	assert.Nil(t, none, "nothing was predicted")
 }
 
 func TestUnknownDemand(t *testing.T) {
-	r, _, err := Decode(about(AlertUntold), map[string]string{"throttle_percentage": "97", "limit_cores": "0.2", "next_limit_cores": "0.4"}, true, noon())
-	require.NoError(t, err)
+	r := about(v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: new(97.0), CPULimitCores: new(0.2), NextCPULimitCores: new(0.4), RecommendedIsStep: true,
+	})
 	w, _ := Merge(nil, Template{}, r, noon())
 	assert.Equal(t, v1alpha1.Severity("warning"), w.Spec.Severity)
 	assert.Equal(t, "raise_and_remeasure", w.Status.Recommendations[0].Action)
 	assert.Equal(t, "400m", w.Status.Recommendations[0].SuggestedValue)
-	assert.NotContains(t, w.Status.Recommendations[0].Reason, "enough", "an alert does not say whether the limit is a step")
+	assert.NotContains(t, w.Status.Recommendations[0].Reason, "enough")
 	assert.Nil(t, w.Status.Recommendations[0].Predicted)
 }
 

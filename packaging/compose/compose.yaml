@@ -20,7 +20,7 @@ services:
     restart: unless-stopped
     volumes:
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
-      - ../../rules/by-workload:/usr/share/kernel-gossip/rules/by-workload:ro
+      - ../../rules:/usr/share/kernel-gossip/rules:ro
       - metrics:/prometheus
     ports: ["127.0.0.1:9090:9090"]
 

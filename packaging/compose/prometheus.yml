@@ -1,4 +1,4 @@
-rule_files: [/usr/share/kernel-gossip/rules/by-workload/*.rules.yml]
+rule_files: [/usr/share/kernel-gossip/rules/*.rules.yml]
 scrape_configs:
   - job_name: kernel-gossip-exporter
     scrape_interval: 15s

@@ -8,7 +8,8 @@ metadata:
   namespace: kernel-gossip
 spec:
   groups:
-  - name: kernel-gossip-node
+  - interval: 3m
+    name: kernel-gossip-node-details
     rules:
     - expr: |
         sum by (cluster, instance) (rate(kernel_gossip_cpu_wait_by_seconds_total{exported_container="",exported_pod=""}[5m]))

@@ -1,5 +1,5 @@
 rule_files:
-  - ../kernel-gossip-exporter.rules.yml
+  - ../kernel-gossip-alerts.rules.yml
 evaluation_interval: 1m
 
 tests:
@@ -19,7 +19,7 @@ tests:
               dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
               summary: 'No kernel-gossip exporter is scraped.'
-              description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed.'
+              description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed. Check that the exporters run, and that Prometheus lists them as targets.'
 
   - name: no exporter of a cluster measures delays
     interval: 1m
@@ -99,20 +99,17 @@ tests:
         values: 1x4 stale
       - series: kernel_gossip_exporter_build_info{job="kernel-gossip",instance="node-3",version="1"}
         values: 1x4 stale
-    alert_rule_test:
-      - eval_time: 14m
-        alertname: KernelGossipExporterDown
-      - eval_time: 15m
-        alertname: KernelGossipExporterDown
-        exp_alerts:
-          - exp_labels: {severity: warning, job: kernel-gossip, instance: node-1}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-1&viewPanel=1
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterDown.md
-              summary: 'The kernel-gossip exporter at node-1 cannot be scraped.'
-              description: 'Throttling on node-1 has not been measured for 10m.'
-      - eval_time: 30m
-        alertname: KernelGossipExporterAbsent
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ExporterDown"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ExporterDown"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
+      - expr: ALERTS{alertname="KernelGossipExporterAbsent"}
+        eval_time: 30m
+        exp_samples: []
 
   - name: probes
     interval: 1m
@@ -125,18 +122,12 @@ tests:
         values: 1x40
       - series: kernel_gossip_exporter_probe_attached{probe="syscalls",instance="node-1"}
         values: 1x40
-    alert_rule_test:
-      - eval_time: 14m
-        alertname: KernelGossipProbeNotAttached
-      - eval_time: 15m
-        alertname: KernelGossipProbeNotAttached
-        exp_alerts:
-          - exp_labels: {severity: info, probe: throttle}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=11
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbeNotAttached.md
-              summary: 'The kernel-gossip probe throttle is not attached on 2 node(s).'
-              description: 'The kernels of 2 node(s) reject the throttle probe, so its metrics are absent there. The exporter''s log and `kernel-gossip-exporter doctor` show the reason.'
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ProbeNotAttached"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
+          - {labels: '{instance="node-2"}', value: 1}
 
   - name: paused probes
     interval: 1m
@@ -145,20 +136,17 @@ tests:
         values: 0x4 1 0x20
       - series: kernel_gossip_exporter_probe_paused{probe="syscalls",instance="node-1"}
         values: 0x25
-    alert_rule_test:
-      - eval_time: 4m
-        alertname: KernelGossipProbePaused
-      - eval_time: 6m
-        alertname: KernelGossipProbePaused
-        exp_alerts:
-          - exp_labels: {severity: warning, probe: runqueue, instance: node-1}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-1&viewPanel=11
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipProbePaused.md
-              summary: 'The kernel-gossip probe runqueue slowed down node-1 and was paused.'
-              description: 'A BPF program of the runqueue probe took too long on node-1. The probe''s metrics are absent during each pause.'
-      - eval_time: 16m
-        alertname: KernelGossipProbePaused
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ProbePaused"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ProbePaused"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ProbePaused"})
+        eval_time: 16m
+        exp_samples: []
 
   - name: collectors
     interval: 1m
@@ -169,18 +157,11 @@ tests:
         values: 1x20
       - series: kernel_gossip_exporter_collector_success{collector="cpu",instance="flapping"}
         values: 0x8 1 0x11
-    alert_rule_test:
-      - eval_time: 9m
-        alertname: KernelGossipCollectorFailing
-      - eval_time: 10m
-        alertname: KernelGossipCollectorFailing
-        exp_alerts:
-          - exp_labels: {severity: warning, collector: cpu, instance: node-1}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-1&viewPanel=3
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCollectorFailing.md
-              summary: 'The kernel-gossip collector cpu fails on node-1.'
-              description: 'The collector cpu has failed in every scrape of node-1 for 10m, so its metrics are absent.'
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="CollectorFailing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
 
   - name: maps
     interval: 1m
@@ -190,43 +171,41 @@ tests:
       - series: kernel_gossip_exporter_map_capacity{map="counts",instance="node-1"}
         values: 1000x20
       # 90% is the threshold itself.
-      - series: kernel_gossip_exporter_map_entries{map="waits",instance="node-1"}
+      - series: kernel_gossip_exporter_map_entries{map="waits",instance="node-2"}
         values: 900x20
-      - series: kernel_gossip_exporter_map_capacity{map="waits",instance="node-1"}
+      - series: kernel_gossip_exporter_map_capacity{map="waits",instance="node-2"}
         values: 1000x20
-    alert_rule_test:
-      - eval_time: 14m
-        alertname: KernelGossipMapFull
-      - eval_time: 15m
-        alertname: KernelGossipMapFull
-        exp_alerts:
-          - exp_labels: {severity: warning, map: counts, instance: node-1}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-1&viewPanel=16
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMapFull.md
-              summary: 'The kernel-gossip BPF map counts on node-1 is 90.1% full.'
-              description: 'Once the map is full, BPF programs do not count new containers on node-1. Counters from cpu.stat are not affected.'
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="MapFull"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
 
   - name: lost events
     interval: 1m
     input_series:
-      - series: kernel_gossip_exporter_events_lost_total{instance="node-1"}
-        values: 0+60x30
-      - series: kernel_gossip_exporter_events_lost_total{instance="once"}
-        values: 0x5 7x30
+      - {series: 'kernel_gossip_exporter_events_lost_total{instance="node-1",probe="requests",reason="map_full"}', values: 0+60x30}
+      - {series: 'kernel_gossip_exporter_events_lost_total{instance="node-1",probe="throttle",reason="map_full"}', values: 0+60x30}
+      - {series: 'kernel_gossip_exporter_events_lost_total{instance="once",probe="requests",reason="map_full"}', values: 0x5 7x30}
+      - {series: 'kernel_gossip_exporter_events_lost_total{instance="ring",probe="security",reason="ring_full"}', values: 0+60x30}
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="EventsLost"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
+          - {labels: '{instance="ring"}', value: 1}
     alert_rule_test:
       # The first rate exists at 1m; `for` is 15m.
-      - eval_time: 15m
-        alertname: KernelGossipEventsLost
+      - {eval_time: 15m, alertname: KernelGossipContainersNotMeasured}
       - eval_time: 16m
-        alertname: KernelGossipEventsLost
+        alertname: KernelGossipContainersNotMeasured
         exp_alerts:
           - exp_labels: {severity: warning, instance: node-1}
             exp_annotations:
               dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-1&viewPanel=17
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipEventsLost.md
-              summary: 'The kernel-gossip exporter at node-1 loses events.'
-              description: 'During the last 5m, 1.000 events per second were lost on node-1. Metrics that count these events are too low.'
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipContainersNotMeasured.md
+              summary: The kernel-gossip exporter at node-1 does not measure all containers.
+              description: A BPF map on node-1 is full, so the delays of some containers are not measured, and no alert can report them. The runbook shows which flag enlarges the map.
 
   - name: no reported usage
     interval: 1m
@@ -251,18 +230,11 @@ tests:
         values: 0+4x10 40x30
       - series: kernel_gossip_exporter_reported_polls_total{job="kernel-gossip",instance="node-3",source="kubelet",result="success"}
         values: 0x10 0+4x30
-    alert_rule_test:
-      # The first rate exists at 1m; `for` is 15m.
-      - {eval_time: 15m, alertname: KernelGossipReportedUsageMissing}
-      - eval_time: 16m
-        alertname: KernelGossipReportedUsageMissing
-        exp_alerts:
-          - exp_labels: {severity: warning, result: request}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipReportedUsageMissing.md
-              summary: 'The kernel-gossip exporters on 1 node(s) can''t read the reported CPU usage.'
-              description: 'Every request for the CPU usage that the kubelet reports fails (request) on 1 node(s). KernelGossipMetricsLie and KernelGossipMetricsLieBurn can''t fire for the containers on these nodes.'
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ReportedUsageMissing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
 
   - name: events that the operator does not accept
     interval: 1m
@@ -283,23 +255,12 @@ tests:
         values: 0+1x40
       - series: kernel_gossip_whisper_events_dropped_total{job="kernel-gossip",instance="node-4",reason="shutdown"}
         values: 0+1x40
-    alert_rule_test:
-      - {eval_time: 10m, alertname: KernelGossipEventsNotAccepted}
-      - eval_time: 11m
-        alertname: KernelGossipEventsNotAccepted
-        exp_alerts:
-          - exp_labels: {severity: warning, job: kernel-gossip, instance: node-1}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-1&viewPanel=23
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipEventsNotAccepted.md
-              summary: 'The kernel-gossip operator does not accept events from the exporter at node-1.'
-              description: 'Events from node-1 have been rejected or have not reached the operator for 10m. Their KernelWhispers and PodBirthCertificates are missing.'
-          - exp_labels: {severity: warning, job: kernel-gossip, instance: node-3}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-self?var-cluster=&var-instance=node-3&viewPanel=23
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipEventsNotAccepted.md
-              summary: 'The kernel-gossip operator does not accept events from the exporter at node-3.'
-              description: 'Events from node-3 have been rejected or have not reached the operator for 10m. Their KernelWhispers and PodBirthCertificates are missing.'
+    promql_expr_test:
+      - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="EventsNotAccepted"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{instance="node-1"}', value: 1}
+          - {labels: '{instance="node-3"}', value: 1}
 
   - name: scraped without honor_labels
     interval: 1m
@@ -320,7 +281,7 @@ tests:
               dashboard_url: /d/kernel-gossip-node?var-cluster=&viewPanel=11
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipLabelsOverwritten.md
               summary: 'Job pods scrapes the kernel-gossip exporters without honor_labels.'
-              description: 'Prometheus replaced the labels namespace, pod and container of 2 measured container(s) with the labels of the exporter''s pod. The rules ignore these series, so no alert fires for these containers.'
+              description: 'Prometheus replaced the labels namespace, pod and container of 2 measured container(s) with the labels of the exporter''s pod. The rules ignore these series, so no alert fires for these containers. Set honor_labels: true for this job.'
 
   # The job "often" has a new node, and its other exporter fails most scrapes.
   - name: scraped too rarely
@@ -350,4 +311,57 @@ tests:
               dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
               summary: 'Job rarely scrapes the kernel-gossip exporters too rarely.'
-              description: 'Each exporter was scraped at most 5 times in 15m. With a scrape interval above 60s, alerts about delayed requests and waiting for a CPU fire late or never.'
+              description: 'Each exporter was scraped at most 5 times in 15m. With a scrape interval above 60s, alerts about delayed requests and waiting for a CPU fire late or never. Shorten the scrape interval of this job.'
+
+  # Each cluster is one case.
+  - name: series that are stored twice
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_exporter_build_info{cluster="jobs",instance="n1",job="chart"}', values: 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="jobs",instance="n1",job="by-hand"}', values: 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="replicas",instance="n1",replica="a"}', values: 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="replicas",instance="n1",replica="b"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{cluster="addresses",instance="n1",namespace="shop",pod="web-0",container="app",uid="1"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{cluster="addresses",instance="10.0.0.1:9955",namespace="shop",pod="web-0",container="app",uid="1"}', values: 1x20}
+      # These series are not copies.
+      - {series: 'kernel_gossip_exporter_build_info{cluster="nodes",instance="n1"}', values: 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="nodes",instance="n2"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{cluster="nodes",instance="n1",container="/system.slice/kubelet.service"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{cluster="nodes",instance="n2",container="/system.slice/kubelet.service"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{cluster="moved",instance="n1",namespace="shop",pod="web-0",container="app",uid="1"}', values: 1x20}
+      - {series: 'kernel_gossip_container_info{cluster="moved",instance="n2",namespace="shop",pod="web-0",container="app",uid="2"}', values: 1x20}
+      # Without staleness markers, both versions exist for five minutes after each node's upgrade.
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n0",version="1"}', values: 1x1}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n0",version="2"}', values: _x1 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n1",version="1"}', values: 1x5}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n1",version="2"}', values: _x5 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n2",version="1"}', values: 1x9}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n2",version="2"}', values: _x9 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n3",version="1"}', values: 1x13}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="upgrade",instance="n3",version="2"}', values: _x13 1x20}
+    promql_expr_test:
+      - expr: ALERTS{alertname="KernelGossipDuplicateSeries",alertstate="firing"}
+        eval_time: 14m
+        exp_samples: []
+      - expr: count by (cluster) (ALERTS{alertname="KernelGossipDuplicateSeries",alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{cluster="jobs"}', value: 1}
+          - {labels: '{cluster="replicas"}', value: 1}
+          - {labels: '{cluster="addresses"}', value: 1}
+
+  - name: the warning about two jobs shows their names
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_exporter_build_info{instance="n1",job="chart"}', values: 1x20}
+      - {series: 'kernel_gossip_exporter_build_info{instance="n1",job="by-hand"}', values: 1x20}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: KernelGossipDuplicateSeries
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-self?var-cluster=&viewPanel=1
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDuplicateSeries.md
+              summary: The series of a kernel-gossip exporter are stored twice.
+              description: 'Two scrape jobs or two replicas of Prometheus collect the same exporter, or two machines have the same name. Usage, gaps and request rates may be doubled. Keep one job, deduplicate the replicas, or rename one machine. These jobs scrape exporters: by-hand, chart.'

@@ -1,5 +1,5 @@
 rule_files:
-  - ../by-workload/kernel-gossip-cpu.rules.yml
+  - ../kernel-gossip-cpu.rules.yml
 evaluation_interval: 1m
 
 tests:

@@ -3,7 +3,7 @@
 rule_files:
   - ../kernel-gossip-workload.rules.yml
 evaluation_interval: 1h
-group_eval_order: [kernel-gossip-workload-hour, kernel-gossip-workload, kernel-gossip-workload-rest]
+group_eval_order: [kernel-gossip-workload-hour, kernel-gossip-workload, kernel-gossip-workload-summary-days]
 
 tests:
   # Each workload needs 450m. Unless stated otherwise, its limit is 2200m.
@@ -105,8 +105,8 @@ tests:
         exp_samples:
           - {labels: '{workload="week"}', value: 1}
           - {labels: '{workload="gap"}', value: 1}
-      - {expr: 'count(ALERTS{alertname="KernelGossipWorkloadLimitTooHigh"})', eval_time: 155h, exp_samples: []}
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitTooHigh",alertstate="firing"})
+      - {expr: 'count(workload:kernel_gossip_cpu_limit_advice_cores:max{change="lower"})', eval_time: 155h, exp_samples: []}
+      - expr: count by (workload) (workload:kernel_gossip_cpu_limit_advice_cores:max{change="lower"})
         eval_time: 191h
         exp_samples:
           - {labels: '{workload="week"}', value: 1}

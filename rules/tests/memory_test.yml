@@ -1,13 +1,16 @@
-# These tests cover both sides of every threshold and every `for`.
+# These tests cover both sides of every threshold.
 rule_files:
   - ../kernel-gossip-memory.rules.yml
+  - ../kernel-gossip-alerts.rules.yml
 evaluation_interval: 1m
+group_eval_order: [kernel-gossip-memory, kernel-gossip-harm]
 
 tests:
   # The container's reported usage is 61% of its limit, and it is stalled for 34% of the time.
   - name: stalled below its limit
     interval: 1m
     input_series:
+      - {series: 'kernel_gossip_container_info{namespace="shop",pod="cart-1",container="cart",instance="node-1",workload="web",workload_kind="Deployment"}', values: 1x40}
       - series: kernel_gossip_pressure_seconds_total{namespace="shop",pod="cart-1",container="cart",instance="node-1",resource="memory",kind="some"}
         values: 0+20.4x30
       - series: kernel_gossip_pressure_seconds_total{namespace="shop",pod="cart-1",container="cart",instance="node-1",resource="memory",kind="full"}
@@ -25,29 +28,18 @@ tests:
         values: 100000000x30
       - series: kernel_gossip_oom_kills_total{namespace="shop",pod="cart-1",container="cart",instance="node-1"}
         values: 0x30
-    alert_rule_test:
-      # The ratio reaches the threshold after two minutes, but not after one. `for` is 5m.
-      - eval_time: 6m
-        alertname: KernelGossipMemoryStalled
-      - eval_time: 7m
-        alertname: KernelGossipMemoryStalled
-        exp_alerts:
-          - exp_labels: {severity: warning, namespace: shop, pod: cart-1, container: cart, instance: node-1}
-            exp_annotations:
-              signal_type: memory_pressure
-              period_seconds: "300"
-              some_pressure_percent: "34"
-              memory_limit_bytes: "100000000"
-              dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-1&var-namespace=shop&var-pod=cart-1&var-container=cart&viewPanel=35
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMemoryStalled.md
-              summary: 'shop/cart-1 (container cart) is stalled on memory for 34% of the time.'
-              description: 'The container spent 34% of the last 5m reclaiming memory or waiting for evicted pages. This can happen while memory usage is below the limit.'
-      - eval_time: 20m
-        alertname: KernelGossipOOMKilled
+    promql_expr_test:
+      - expr: round(100 * max by (evidence) (container:kernel_gossip_harm:max))
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{evidence="memory_stalled"}', value: 34}
 
   - name: threshold, and the stalls of cgroup v1
     interval: 1m
     input_series:
+      - {series: 'kernel_gossip_container_info{container="at",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="above",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="old",workload="web",workload_kind="Deployment"}', values: 1x40}
       - series: kernel_gossip_pressure_seconds_total{container="at",resource="memory",kind="some"}
         values: 0+6x30
       - series: kernel_gossip_pressure_seconds_total{container="above",resource="memory",kind="some"}
@@ -67,7 +59,7 @@ tests:
         exp_samples:
           - labels: container:kernel_gossip_memory_reclaim_stall:ratio_rate5m{container="old"}
             value: 6
-      - expr: count(ALERTS{alertname="KernelGossipMemoryStalled",alertstate="firing"}) by (container)
+      - expr: count(container:kernel_gossip_harm:max{evidence="memory_stalled"}) by (container)
         eval_time: 20m
         exp_samples:
           - labels: '{container="above"}'
@@ -78,6 +70,12 @@ tests:
   - name: a backup that fills the page cache
     interval: 1m
     input_series:
+      - {series: 'kernel_gossip_container_info{container="backup",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="heap",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="rereads",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="tight",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="below its limit",workload="web",workload_kind="Deployment"}', values: 1x40}
+      - {series: 'kernel_gossip_container_info{container="full node",workload="web",workload_kind="Deployment"}', values: 1x40}
       - {series: 'kernel_gossip_pressure_seconds_total{container="backup",resource="memory",kind="some"}', values: 0+12x30}
       - {series: 'kernel_gossip_memory_limit_bytes{container="backup"}', values: 100x30}
       - {series: 'kernel_gossip_memory_usage_bytes{container="backup"}', values: 99x30}
@@ -110,7 +108,7 @@ tests:
       - {series: 'kernel_gossip_memory_refaults_total{container="full node"}', values: 0+60x30}
       - {series: 'kernel_gossip_memory_reclaim_stall_seconds_sum{container="full node",kind="direct"}', values: 0+12x30}
     promql_expr_test:
-      - expr: count(ALERTS{alertname="KernelGossipMemoryStalled"}) by (container)
+      - expr: count(container:kernel_gossip_harm:max{evidence="memory_stalled"}) by (container)
         eval_time: 20m
         exp_samples:
           - labels: '{container="rereads"}'
@@ -158,36 +156,18 @@ tests:
         values: 0x4 1x40
       - series: kernel_gossip_memory_events_total{namespace="shop",pod="old-1",container="old",instance="node-2",event="max",scope="own"}
         values: 0+100x40
-    alert_rule_test:
-      - eval_time: 5m
-        alertname: KernelGossipOOMKilled
-      - eval_time: 6m
-        alertname: KernelGossipOOMKilled
-        exp_alerts:
-          - exp_labels: {severity: critical, namespace: shop, pod: cart-1, container: cart, instance: node-1}
-            exp_annotations:
-              signal_type: memory_pressure
-              period_seconds: "300"
-              some_pressure_percent: ""
-              memory_limit_bytes: ""
-              oom_kills: "1"
-              dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-1&var-namespace=shop&var-pod=cart-1&var-container=cart&viewPanel=31
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipOOMKilled.md
-              summary: 'shop/cart-1 (container cart) had a process killed by the OOM killer.'
-              description: 'The OOM killer killed a process of the container during the last 10m. If that was a child process, the container does not restart, and the pod may look healthy.'
-          - exp_labels: {severity: critical, namespace: shop, pod: old-1, container: old, instance: node-2}
-            exp_annotations:
-              signal_type: memory_pressure
-              period_seconds: "300"
-              some_pressure_percent: ""
-              memory_limit_bytes: ""
-              oom_kills: "1"
-              dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-2&var-namespace=shop&var-pod=old-1&var-container=old&viewPanel=31
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipOOMKilled.md
-              summary: 'shop/old-1 (container old) had a process killed by the OOM killer.'
-              description: 'The OOM killer killed a process of the container during the last 10m. If that was a child process, the container does not restart, and the pod may look healthy.'
-      - eval_time: 16m
-        alertname: KernelGossipOOMKilled
+    promql_expr_test:
+      - expr: container:kernel_gossip_oom_kills:increase10m > 0
+        eval_time: 4m
+        exp_samples: []
+      - expr: round(sum by (pod) (container:kernel_gossip_oom_kills:increase10m))
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{pod="cart-1"}', value: 1}
+          - {labels: '{pod="old-1"}', value: 1}
+      - expr: container:kernel_gossip_oom_kills:increase10m > 0
+        eval_time: 16m
+        exp_samples: []
 
   # Old OOM kills must not count. A series is not new if it returns after a gap in the scrapes, or
   # if Prometheus has only just begun to scrape a long-running exporter.
@@ -218,16 +198,16 @@ tests:
       - series: process_start_time_seconds{job="kernel-gossip",instance="node-3"}
         values: _x20 1180x60
     promql_expr_test:
-      - expr: count by (container) (ALERTS{alertname="KernelGossipOOMKilled"})
+      - expr: count by (container) (container:kernel_gossip_oom_kills:increase10m > 0)
         eval_time: 13m
         exp_samples: []
-      - expr: count by (container) (ALERTS{alertname="KernelGossipOOMKilled",alertstate="firing"})
+      - expr: count by (container) (container:kernel_gossip_oom_kills:increase10m > 0)
         eval_time: 24m
         exp_samples:
           - {labels: '{container="killed in the gap"}', value: 1}
           - {labels: '{container="now"}', value: 1}
           - {labels: '{container="young"}', value: 1}
-      - expr: count by (container) (ALERTS{alertname="KernelGossipOOMKilled"})
+      - expr: count by (container) (container:kernel_gossip_oom_kills:increase10m > 0)
         eval_time: 45m
         exp_samples: []
 
@@ -244,7 +224,7 @@ tests:
           - {labels: 'container:kernel_gossip_oom_kills:increase10m{container="/system.slice/web.service",instance="db-1"}', value: 3}
 
   # An overloaded exporter omits the containers' series, or its scrapes fail. This exporter started at minute 0.
-  - name: one kill fires once on an overloaded node
+  - name: one kill counts once on an overloaded node
     interval: 1m
     input_series:
       - series: kernel_gossip_oom_kills_total{container="before the gaps",instance="node-1"}
@@ -258,8 +238,8 @@ tests:
       - series: process_start_time_seconds{instance="node-1"}
         values: 0x35 stale stale stale 0x30
     promql_expr_test:
-      # Each firing begins with one pending minute.
-      - expr: sum by (container) (count_over_time(ALERTS{alertname="KernelGossipOOMKilled",alertstate="pending"}[1h]))
+      # This counts how often the record becomes positive.
+      - expr: sum by (container) (count_over_time((container:kernel_gossip_oom_kills:increase10m > 0 unless container:kernel_gossip_oom_kills:increase10m offset 1m > 0)[1h:1m]))
         eval_time: 1h
         exp_samples:
           - {labels: '{container="before the gaps"}', value: 1}

@@ -1,11 +1,12 @@
-# The classic set decides on the effective counter, and alerts once for a pod-level limit.
+# The rules decide on the effective counter, and alert once for a pod-level limit.
 rule_files:
   - ../kernel-gossip-cpu.rules.yml
   - ../kernel-gossip-memory.rules.yml
   - ../kernel-gossip-requests.rules.yml
   - ../kernel-gossip-workload.rules.yml
+  - ../kernel-gossip-alerts.rules.yml
 evaluation_interval: 1m
-group_eval_order: [kernel-gossip-cpu, kernel-gossip-cpu-hour, kernel-gossip-cpu-slow]
+group_eval_order: [kernel-gossip-cpu, kernel-gossip-cpu-throttled, kernel-gossip-hidden]
 
 tests:
   # All four are throttled in half of their periods. The exporter of "upgraded" is replaced at 57m. The pod "shared"
@@ -46,14 +47,7 @@ tests:
       - series: kernel_gossip_cpu_effective_throttled_periods_total{namespace="shop",pod="shared-1"}
         values: 0+60x60
     promql_expr_test:
-      - expr: round(100 * min by (pod) ({__name__=~"container:kernel_gossip_cpu_throttled_periods:ratio_rate.*"}))
-        eval_time: 60m
-        exp_samples:
-          - {labels: '{pod="hidden-1"}', value: 50}
-          - {labels: '{pod="old-1"}', value: 50}
-          - {labels: '{pod="upgraded-1"}', value: 50}
-          - {labels: '{pod="shared-1"}', value: 50}
-      - expr: round(100 * max by (pod) ({__name__=~"container:kernel_gossip_cpu_throttled_periods:ratio_rate.*"}))
+      - expr: round(100 * sum by (pod) (container:kernel_gossip_cpu_throttled_periods:ratio_rate5m))
         eval_time: 60m
         exp_samples:
           - {labels: '{pod="hidden-1"}', value: 50}
@@ -102,10 +96,6 @@ tests:
         values: 1.1x25
       - series: kernel_gossip_cpu_limit_inherited{namespace="shop",pod="shared-1",container="app"}
         values: 1x25
-      - series: kernel_gossip_requests_skipped_total{namespace="shop",pod="shared-1",container="app"}
-        values: 0+6000x25
-      - series: kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="shared-1",container="app"}
-        values: 0.05x25
       - series: kernel_gossip_memory_events_total{namespace="shop",pod="shared-1",container="app",event="oom_kill"}
         values: 0x14 1x10
       - series: kernel_gossip_container_info{namespace="shop",pod="shared-1",container="victim",workload="shared",workload_kind="Deployment"}
@@ -122,24 +112,21 @@ tests:
         values: 1.1x25
       - series: kernel_gossip_cpu_throttled_by_pod{namespace="shop",pod="shared-1",container="victim",cause="app"}
         values: 1x25
-      - series: kernel_gossip_requests_skipped_total{namespace="shop",pod="shared-1",container="victim"}
-        values: 0+6000x25
-      - series: kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="shared-1",container="victim"}
-        values: 0.05x25
     promql_expr_test:
-      - expr: count by (alertname, container) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, container) (ALERTS{alertstate="firing",namespace="shop"})
         eval_time: 20m
         exp_samples:
-          - {labels: '{alertname="KernelGossipCPUThrottled"}', value: 1}
           - {labels: '{alertname="KernelGossipMetricsLie"}', value: 1}
-          - {labels: '{alertname="KernelGossipIncomingWorkDelayed"}', value: 1}
-          - {labels: '{alertname="KernelGossipWorkloadLimitTooLow"}', value: 1}
-          - {labels: '{alertname="KernelGossipOOMKilled",container="app"}', value: 1}
+          - {labels: '{alertname="KernelGossipShortOfMemory"}', value: 1}
+      - expr: count by (container) (container:kernel_gossip_harm:max{evidence="oom_killed"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{container="app"}', value: 1}
     alert_rule_test:
       - eval_time: 20m
         alertname: KernelGossipMetricsLie
         exp_alerts:
-          - exp_labels: {severity: warning, namespace: shop, pod: shared-1, workload: shared, workload_kind: Deployment}
+          - exp_labels: {severity: info, namespace: shop, pod: shared-1, workload: shared, workload_kind: Deployment}
             exp_annotations:
               signal_type: cpu_throttle
               period_seconds: "300"

@@ -10,13 +10,6 @@ tests:
   - name: the slowest requests of a workload
     interval: 1m
     input_series:
-      # The alert names the lowest limit among the workload's own replicas.
-      - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app"}
-        values: 0.5x60
-      - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-2",namespace="shop",pod="web-2",container="app"}
-        values: 0.2x60
-      - series: kernel_gossip_cpu_limit_cores{cluster="a",instance="node-2",namespace="shop",pod="other-1",container="app"}
-        values: 0.1x60
       - series: kernel_gossip_container_info{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app",workload="web",workload_kind="Deployment"}
         values: 1x60
       - series: kernel_gossip_requests_throttled_total{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app"}
@@ -108,25 +101,6 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{cluster="a",namespace="shop",workload="web",workload_kind="Deployment",container="app"}', value: 0.0167}
-      # Both thresholds are exceeded, so the alert fires once `for` has passed.
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 14m
-        exp_samples: []
-      - expr: count by (alertname, workload) (ALERTS{alertstate="firing"})
-        eval_time: 20m
-        exp_samples:
-          - {labels: '{alertname="KernelGossipRequestsThrottled",workload="web"}', value: 1}
-    alert_rule_test:
-      - alertname: KernelGossipRequestsThrottled
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {cluster: a, namespace: shop, workload: web, workload_kind: Deployment, container: app, severity: warning}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-workload?var-cluster=a&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app&viewPanel=14
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipRequestsThrottled.md
-              evidence: requests_delayed=0.0817 limit=0.2000
-              summary: Deployment shop/web (container app) has a CPU limit that delays its slowest requests by 81.67ms.
-              description: The most affected 1% of requests to Deployment shop/web (container app) are throttled for 81.67ms on average, not counting any wait in a client's connection pool. A sufficient CPU limit is likely to make them that much faster.
 
   # In "slow", 2% of requests take over 8 s. In "brief", requests are throttled for 49 ms. In
   # "patient", they are throttled for 24% of their duration. "rare" gets 17 requests per minute.
@@ -213,8 +187,12 @@ tests:
         values: 0+0x60
       - series: kernel_gossip_requests_slower_seconds_total{cluster="a",instance="node-1",namespace="shop",pod="rare-1",container="app",than="2",spent="throttled"}
         values: 0+0x60
+      - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="slow-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="brief-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="patient-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="rare-1",container="app"}', values: 0x60}
     promql_expr_test:
-      - expr: count by (workload) (ALERTS{alertstate="firing"})
+      - expr: count by (workload) (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m)
         eval_time: 30m
         exp_samples:
           - {labels: '{workload="slow"}', value: 1}
@@ -225,38 +203,6 @@ tests:
           - {labels: '{cluster="a",namespace="shop",workload="brief",workload_kind="Deployment",container="app",spent="throttled"}', value: 0.049}
           - {labels: '{cluster="a",namespace="shop",workload="patient",workload_kind="Deployment",container="app",spent="throttled"}', value: 0.24}
           - {labels: '{cluster="a",namespace="shop",workload="rare",workload_kind="Deployment",container="app",spent="throttled"}', value: 1.5}
-
-  # Each measured request takes 200 ms and is throttled for 100 ms.
-  - name: health checks alone do not fire the alert
-    interval: 1m
-    input_series:
-      # Two replicas with two probes every 5 seconds and a scrape every 15 seconds.
-      - {series: 'kernel_gossip_container_info{namespace="shop",pod="probed-1",container="app",workload="probed",workload_kind="Deployment"}', values: 1x30}
-      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="probed-1",container="app",than="0"}', values: 0+28x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="probed-1",container="app",than="0",spent="all"}', values: 0+5.6x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="probed-1",container="app",than="0",spent="throttled"}', values: 0+2.8x30}
-      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="probed-1",container="app"}', values: 0.4x30}
-      - {series: 'kernel_gossip_container_info{namespace="shop",pod="probed-2",container="app",workload="probed",workload_kind="Deployment"}', values: 1x30}
-      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="probed-2",container="app",than="0"}', values: 0+28x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="probed-2",container="app",than="0",spent="all"}', values: 0+5.6x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="probed-2",container="app",than="0",spent="throttled"}', values: 0+2.8x30}
-      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="probed-2",container="app"}', values: 0.4x30}
-      # Two probes every second, on an exporter that does not report their rate.
-      - {series: 'kernel_gossip_container_info{namespace="shop",pod="unreported-1",container="app",workload="unreported",workload_kind="Deployment"}', values: 1x30}
-      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="unreported-1",container="app",than="0"}', values: 0+124x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="unreported-1",container="app",than="0",spent="all"}', values: 0+24.8x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="unreported-1",container="app",than="0",spent="throttled"}', values: 0+12.4x30}
-      # Two probes every 10 seconds, and one request every 1.5 seconds.
-      - {series: 'kernel_gossip_container_info{namespace="shop",pod="quiet-1",container="app",workload="quiet",workload_kind="Deployment"}', values: 1x30}
-      - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="quiet-1",container="app",than="0"}', values: 0+52x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="quiet-1",container="app",than="0",spent="all"}', values: 0+10.4x30}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="quiet-1",container="app",than="0",spent="throttled"}', values: 0+5.2x30}
-      - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="quiet-1",container="app"}', values: 0.2x30}
-    promql_expr_test:
-      - expr: count by (alertname, workload) (ALERTS{alertstate="firing"})
-        eval_time: 30m
-        exp_samples:
-          - {labels: '{alertname="KernelGossipRequestsThrottled",workload="quiet"}', value: 1}
 
   - name: the lower bound replaces the measurements if more than 10% of requests are skipped
     interval: 1m
@@ -307,60 +253,41 @@ tests:
         exp_samples:
           - {labels: '{workload="mixed"}', value: 0.07}
           - {labels: '{workload="batch"}', value: 0.08}
-    alert_rule_test:
-      - alertname: KernelGossipIncomingWorkDelayed
-        eval_time: 14m
-      - alertname: KernelGossipIncomingWorkDelayed
-        eval_time: 20m
-        exp_alerts:
-          - exp_labels: {namespace: shop, pod: mixed-2, workload: mixed, workload_kind: Deployment, container: app, severity: warning}
-            exp_annotations:
-              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=mixed&var-container=app&viewPanel=14
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipIncomingWorkDelayed.md
-              evidence: work_delayed=0.0700 queued=1.8040
-              summary: shop/mixed-2 (container app) has a CPU limit that delays the most affected 1% of incoming work by at least 70ms.
-              description: 'The CPU limit of shop/mixed-2 (container app) delays the most affected 1% of incoming work by at least 70ms. This is a lower bound, because the slowest requests cannot be measured, as with gRPC, or are slow for another reason. The real delay can be five times as long or more. Work queued behind the CPU limit for about 1.8s, including any background work.'
 
-  - name: the higher of the measurement and the bound counts, for servers at their current limit
+  - name: the bound counts only for servers at their current limit
     interval: 1m
     input_series:
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="traced-1",container="app",workload="traced",workload_kind="Deployment"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="traced-1",container="app"}', values: 0.2x20}
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="traced-1",container="app",than="0"}', values: 0+600x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="traced-1",container="app",than="0",spent="all"}', values: 0+132x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="traced-1",container="app",than="0",spent="throttled"}', values: 0+120x20}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="traced-1",container="app"}', values: 0.04x20}
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="missed-1",container="app",workload="missed",workload_kind="Deployment"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="missed-1",container="app"}', values: 0.2x20}
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="missed-1",container="app",than="0"}', values: 0+600x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="missed-1",container="app",than="0",spent="all"}', values: 0+132x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="missed-1",container="app",than="0",spent="throttled"}', values: 0+36x20}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="missed-1",container="app"}', values: 0.08x20}
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="scraped-1",container="app",workload="scraped",workload_kind="Deployment"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="scraped-1",container="app"}', values: 0.2x20}
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="scraped-1",container="app",than="0"}', values: 0+4x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="scraped-1",container="app",than="0",spent="all"}', values: 0+0.88x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="scraped-1",container="app",than="0",spent="throttled"}', values: 0+0.8x20}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="scraped-1",container="app"}', values: 0.08x20}
       - {series: 'kernel_gossip_requests_health_checks_per_second{namespace="shop",pod="scraped-1",container="app"}', values: 0x20}
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="resized-1",container="app",workload="resized",workload_kind="Deployment"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="resized-1",container="app"}', values: 0.2x8 0.3x11}
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="resized-1",container="app",than="0"}', values: 0+600x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="resized-1",container="app",than="0",spent="all"}', values: 0+132x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="resized-1",container="app",than="0",spent="throttled"}', values: 0+120x20}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="resized-1",container="app"}', values: 0.08x20}
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="unlimited-1",container="app",workload="unlimited",workload_kind="Deployment"}', values: 1x11 stale}
       - {series: 'kernel_gossip_cpu_limit_cores{namespace="shop",pod="unlimited-1",container="app"}', values: 0.2x8 stale}
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="unlimited-1",container="app",than="0"}', values: 0+600x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="unlimited-1",container="app",than="0",spent="all"}', values: 0+132x20}
-      - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="unlimited-1",container="app",than="0",spent="throttled"}', values: 0+120x20}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="unlimited-1",container="app"}', values: 0.08x20}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="traced-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="missed-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="resized-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="unlimited-1",container="app"}', values: 1x60}
     promql_expr_test:
-      - expr: round(1000 * sum by (workload, evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m))
+      - expr: count by (workload) (workload:kernel_gossip_server_delay_lower_bound_seconds:median5m)
         eval_time: 10m
         exp_samples:
-          - {labels: '{workload="traced",evidence="requests_delayed"}', value: 200}
-          - {labels: '{workload="missed",evidence="work_delayed"}', value: 80}
+          - {labels: '{workload="traced"}', value: 1}
+          - {labels: '{workload="missed"}', value: 1}
       - expr: sum by (workload) (workload:kernel_gossip_server_delay_lower_bound_seconds:median5m)
         eval_time: 15m
         exp_samples:
@@ -368,7 +295,7 @@ tests:
           - {labels: '{workload="missed"}', value: 0.08}
           - {labels: '{workload="resized"}', value: 0.08}
 
-  - name: slow backends, polls and queued work do not fire an alert
+  - name: slow backends, polls and queued work have no harmful bound
     interval: 1m
     input_series:
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="gateway-1",container="app",workload="gateway",workload_kind="Deployment"}', values: 1x20}
@@ -395,11 +322,14 @@ tests:
       - {series: 'kernel_gossip_requests_skipped_total{namespace="shop",pod="grpc-1",container="app"}', values: 0+150x20}
       - {series: 'kernel_gossip_requests_withheld{namespace="shop",pod="grpc-1",container="app",reason="multiplexed"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_throttle_queue_seconds{namespace="shop",pod="grpc-1",container="app"}', values: 0.33x20}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="gateway-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="slow-gateway-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="grpc-1",container="app"}', values: 1x60}
     promql_expr_test:
-      - expr: count by (workload) (ALERTS or workload:kernel_gossip_harmful_delay_seconds:max5m)
+      - expr: count by (workload) (container:kernel_gossip_work_harmful_delay_seconds:median5m)
         eval_time: 20m
         exp_samples:
-          - {labels: '{workload="grpc"}', value: 2}
+          - {labels: '{workload="grpc"}', value: 1}
       - expr: sum by (workload) (workload:kernel_gossip_cpu_throttle_queue_seconds:max)
         eval_time: 20m
         exp_samples:
@@ -437,11 +367,11 @@ tests:
       - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="frequent-1",container="app",than="0",spent="all"}', values: 0+120x9 1200+300x20}
       - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="frequent-1",container="app",than="0",spent="throttled"}', values: 0+48x19 960x10}
     promql_expr_test:
-      - expr: count(workload:kernel_gossip_harmful_delay_seconds:max5m)
+      - expr: count(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m)
         eval_time: 10m
         exp_samples:
           - {labels: '{}', value: 2}
-      - expr: workload:kernel_gossip_harmful_delay_seconds:max5m
+      - expr: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
         eval_time: 20m
         exp_samples: []
 
@@ -515,7 +445,7 @@ tests:
           - {labels: '{workload="several"}', value: 0.0625}
           - {labels: '{workload="many"}', value: 0.0625}
 
-  - name: the classic alerts follow the exporter's verdict
+  - name: the delay follows the exporter's verdict
     interval: 1m
     input_series:
       - {series: 'kernel_gossip_container_info{pod="route-0",workload="route",workload_kind="Deployment"}', values: 1x25}
@@ -529,8 +459,13 @@ tests:
       - {series: 'kernel_gossip_requests_skipped_total{pod="calm-0"}', values: 0+600x25}
       - {series: 'kernel_gossip_cpu_throttle_delay_lower_bound_seconds{pod="calm-0"}', values: 0.0625x25}
     promql_expr_test:
-      - expr: count by (alertname, workload) (ALERTS{alertstate="firing"})
+      - expr: count by (workload, evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m)
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{workload="route",evidence="work_delayed"}', value: 1}
+          - {labels: '{workload="stall",evidence="work_delayed"}', value: 1}
+      - expr: count by (workload, evidence) (workload:kernel_gossip_harmful_delay_seconds:max5m)
         eval_time: 20m
         exp_samples:
-          - {labels: '{alertname="KernelGossipIncomingWorkDelayed",workload="route"}', value: 1}
-          - {labels: '{alertname="KernelGossipRequestsThrottled",workload="stall"}', value: 1}
+          - {labels: '{workload="route",evidence="work_delayed"}', value: 1}
+          - {labels: '{workload="stall",evidence="requests_delayed"}', value: 1}

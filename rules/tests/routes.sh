@@ -22,24 +22,20 @@ goes() { # goes CONFIGURATION RECEIVERS LABEL...
 }
 
 amtool check-config alertmanager.yml
-goes alertmanager.yml kernel-gossip-operator,default alertname=KernelGossipMetricsLie
+goes alertmanager.yml kernel-gossip-operator,default alertname=KernelGossipCPULimitHarmful
 goes alertmanager.yml default                        alertname=KubePodCrashLooping
 
-for alert in CPULimitHarmful CPULimitLow WaitingForCPU DroppingConnections ShortOfMemory HostTampering RequestsThrottled IncomingWorkDelayed; do
+for alert in CPULimitHarmful CPULimitLow WaitingForCPU DroppingConnections ShortOfMemory HostTampering; do
 	goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossip$alert
 done
 goes "$theirs" kernel-gossip-operator,chat      alertname=KernelGossipCPULimitHarmful team=shop
 goes "$theirs" pagerduty                        alertname=KernelGossipDegraded
 
 goes "$theirs" kernel-gossip-operator,nobody    alertname=KernelGossipCPULimitLow severity=info team=shop
+goes "$theirs" kernel-gossip-operator,nobody    alertname=KernelGossipMetricsLie severity=info
 goes "$theirs" nobody                           alertname=KernelGossipDegraded severity=info
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=CPUThrottlingHigh severity=info
 
-goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipOOMKilled
-goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipMetricsLieBurn
-goes "$theirs" kernel-gossip-operator,pagerduty alertname=KernelGossipSecurityEvent
-goes "$theirs" kernel-gossip-operator,chat      alertname=KernelGossipOOMKilled team=shop
-goes "$theirs" kernel-gossip-operator,nobody    alertname=KernelGossipWorkloadLimitChanged
 goes "$theirs" kernel-gossip-operator,pagerduty alertname=KubePodCrashLooping
 goes "$theirs" kernel-gossip-operator,chat      alertname=KubePodCrashLooping team=shop
 goes "$theirs" pagerduty                        alertname=KubeNodeNotReady

@@ -1,4 +1,4 @@
-# These tests cover both sides of each alert's condition, and of the ten-minute window.
+# These tests cover both sides of the ten-minute window.
 rule_files:
   - ../kernel-gossip-security.rules.yml
 evaluation_interval: 1m
@@ -10,26 +10,21 @@ tests:
     input_series:
       - series: kernel_gossip_security_events_total{namespace="shop",pod="cart-1",container="cart",instance="node-1",event="ptrace",allowed="false"}
         values: _x4 2x30
-    alert_rule_test:
-      - eval_time: 4m
-        alertname: KernelGossipSecurityEvent
-      - eval_time: 5m
-        alertname: KernelGossipSecurityEvent
-        exp_alerts: &first
-          - exp_labels: {severity: warning, namespace: shop, pod: cart-1, container: cart, instance: node-1}
-            exp_annotations:
-              signal_type: security_event
-              period_seconds: "600"
-              events: ptrace=2
-              dashboard_url: /d/kernel-gossip-container?var-cluster=&var-instance=node-1&var-namespace=shop&var-pod=cart-1&var-container=cart&viewPanel=50
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipSecurityEvent.md
-              summary: 'shop/cart-1 (container cart) performed an unusual security-related action.'
-              description: 'The container performed or attempted one of these actions: entering a namespace, mounting a file system, tracing a process, using BPF, executing a file that is not in its image, or gaining privileges. Events during the last 10m: 2. The KernelWhisper and the exporter''s page list the processes.'
-      - eval_time: 13m
-        alertname: KernelGossipSecurityEvent
-        exp_alerts: *first
-      - eval_time: 14m
-        alertname: KernelGossipSecurityEvent
+    promql_expr_test:
+      - expr: container:kernel_gossip_security_events:increase10m > 0
+        eval_time: 3m
+        exp_samples: []
+      - expr: sum by (event) (container:kernel_gossip_security_events:increase10m > 0)
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{event="ptrace"}', value: 2}
+      - expr: sum by (event) (container:kernel_gossip_security_events:increase10m > 0)
+        eval_time: 13m
+        exp_samples:
+          - {labels: '{event="ptrace"}', value: 2}
+      - expr: container:kernel_gossip_security_events:increase10m > 0
+        eval_time: 14m
+        exp_samples: []
 
   # Allowed events and counters that do not increase are not reported.
   - name: allowed and old
@@ -39,11 +34,12 @@ tests:
         values: 0+10x40
       - series: kernel_gossip_security_events_total{namespace="shop",pod="old-1",container="cart",instance="node-1",event="module_load",allowed="false"}
         values: 7x40
-    alert_rule_test:
-      - eval_time: 30m
-        alertname: KernelGossipSecurityEvent
+    promql_expr_test:
+      - expr: container:kernel_gossip_security_events:increase10m > 0
+        eval_time: 30m
+        exp_samples: []
 
-  - name: severities
+  - name: a further event of an old series counts
     interval: 1m
     input_series:
       - series: kernel_gossip_security_events_total{namespace="shop",pod="worst-1",container="cart",instance="node-1",event="module_load",allowed="false"}
@@ -51,15 +47,14 @@ tests:
       - series: kernel_gossip_security_events_total{namespace="shop",pod="least-1",container="cart",instance="node-1",event="unshare",allowed="false"}
         values: 1x20 2x10
     promql_expr_test:
-      - expr: count by (severity, pod) (ALERTS{alertname="KernelGossipSecurityEvent"})
+      - expr: container:kernel_gossip_security_events:increase10m > 0
         eval_time: 20m
-      - expr: count by (severity, pod) (ALERTS{alertname="KernelGossipSecurityEvent"})
+        exp_samples: []
+      - expr: count by (event) (container:kernel_gossip_security_events:increase10m > 0)
         eval_time: 23m
         exp_samples:
-          - labels: '{severity="critical", pod="worst-1"}'
-            value: 1
-          - labels: '{severity="info", pod="least-1"}'
-            value: 1
+          - {labels: '{event="module_load"}', value: 1}
+          - {labels: '{event="unshare"}', value: 1}
 
   - name: events from before a gap in the scrapes
     interval: 1m
@@ -73,12 +68,12 @@ tests:
       - series: process_start_time_seconds{job="kernel-gossip",instance="node-1"}
         values: _x10 -86400x60
     promql_expr_test:
-      - expr: count by (container) (ALERTS{alertname="KernelGossipSecurityEvent"})
+      - expr: count by (container) (container:kernel_gossip_security_events:increase10m > 0)
         eval_time: 9m
         exp_samples:
           - {labels: '{container="cart"}', value: 1}
-      - {expr: 'count(ALERTS{alertname="KernelGossipSecurityEvent"})', eval_time: 14m, exp_samples: []}
-      - {expr: 'count(ALERTS{alertname="KernelGossipSecurityEvent"})', eval_time: 32m, exp_samples: []}
+      - {expr: 'count(container:kernel_gossip_security_events:increase10m > 0)', eval_time: 14m, exp_samples: []}
+      - {expr: 'count(container:kernel_gossip_security_events:increase10m > 0)', eval_time: 32m, exp_samples: []}
 
   # An overloaded exporter omits the containers' series. A restarted exporter omits them until the next event.
   - name: a series returns in an exporter's first hour
@@ -93,7 +88,7 @@ tests:
       - {series: 'kernel_gossip_exporter_build_info{instance="restarted"}', values: 1x60}
       - {series: 'process_start_time_seconds{instance="restarted"}', values: 0x19 1200x40}
     promql_expr_test:
-      - expr: count by (instance) (ALERTS{alertname="KernelGossipSecurityEvent"})
+      - expr: count by (instance) (container:kernel_gossip_security_events:increase10m > 0)
         eval_time: 40m
         exp_samples:
           - {labels: '{instance="restarted"}', value: 1}

@@ -1,7 +1,8 @@
-# These tests cover both sides of the thresholds, every `for` and the budgets. The hourly records
+# These tests cover both sides of the thresholds and the budgets. The hourly records
 # are given as input series, because promtool 2.42 cannot read native histograms.
 rule_files:
   - ../kernel-gossip-workload.rules.yml
+  - ../kernel-gossip-alerts.rules.yml
 evaluation_interval: 1m
 
 tests:
@@ -59,16 +60,13 @@ tests:
       - series: workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{cluster="a",namespace="shop",workload="boot",workload_kind="Deployment",container="app",phase="startup",budget="0.01"}
         values: 0.85x300
     promql_expr_test:
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitTooLow",alertstate="firing"})
-        eval_time: 14m
-        exp_samples: []
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitTooLow",alertstate="firing"})
+      - expr: count by (workload) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
         eval_time: 20m
         exp_samples:
           - {labels: '{workload="web"}', value: 1}
 
   # The worst hour counts, not the mean of the week.
-  - name: text, and one bad hour
+  - name: one bad hour
     interval: 1m
     input_series:
       - series: kernel_gossip_container_info{cluster="a",instance="node-1",namespace="shop",pod="web-1",container="app",workload="web",workload_kind="Deployment"}
@@ -87,19 +85,11 @@ tests:
         values: 0.25x300
       - series: kernel_gossip_operator_workload_throttle_budget{cluster="a",namespace="shop",workload="web",workload_kind="Deployment",budget="0.001",pod="operator-1"}
         values: 1x300
-    alert_rule_test:
-      - eval_time: 4h
-        alertname: KernelGossipWorkloadLimitTooLow
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: a, namespace: shop, workload: web, workload_kind: Deployment, container: app}
-            exp_annotations:
-              period_seconds: "3600"
-              throttle_percentage: "20.0"
-              needed_limit_cores: "2.100"
-              dashboard_url: /d/kernel-gossip-workload?var-cluster=a&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app&viewPanel=9
-              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWorkloadLimitTooLow.md
-              summary: 'Deployment shop/web (container app) has a CPU limit that is too low: it needs about 2100m.'
-              description: Deployment shop/web (container app) was throttled in more CPU periods than its budget allows. The recommended limit is 2100m, based on up to a week of data from all replicas.
+    promql_expr_test:
+      - expr: sum by (workload) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{workload="web"}', value: 2.1}
 
   - name: the largest recommendation of the replicas counts
     interval: 1m
@@ -183,33 +173,11 @@ tests:
       - series: kernel_gossip_cpu_limit_needed_cores_count{cluster="a",namespace="shop",workload="raised",workload_kind="Deployment",container="app",phase="running"}
         values: 0+300x120
     promql_expr_test:
-      - {expr: 'count(ALERTS{alertname="KernelGossipWorkloadLimitTooLow"})', eval_time: 60m, exp_samples: []}
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitUntold",alertstate="firing"})
-        eval_time: 10m
-        exp_samples: []
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitUntold",alertstate="firing"})
-        eval_time: 12m
-        exp_samples:
-          - {labels: '{workload="web"}', value: 1}
-          - {labels: '{workload="raised"}', value: 1}
-      # The limit changed at 31m. The alert waits ten minutes for a ratio at the new limit, and
-      # then for `for`.
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitUntold",alertstate="firing"})
-        eval_time: 45m
-        exp_samples:
-          - {labels: '{workload="web"}', value: 1}
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitUntold",alertstate="firing"})
+      - expr: count by (workload) (workload:kernel_gossip_cpu_limit_evidence:max{evidence="step"})
         eval_time: 52m
         exp_samples:
           - {labels: '{workload="web"}', value: 1}
           - {labels: '{workload="raised"}', value: 1}
-      # The alert starts an hour after the change and fires for 15 minutes.
-      - {expr: 'count(ALERTS{alertname="KernelGossipWorkloadLimitChanged"})', eval_time: 90m, exp_samples: []}
-      - expr: count by (workload) (ALERTS{alertname="KernelGossipWorkloadLimitChanged",alertstate="firing"})
-        eval_time: 93m
-        exp_samples:
-          - {labels: '{workload="raised"}', value: 1}
-      - {expr: 'count(ALERTS{alertname="KernelGossipWorkloadLimitChanged"})', eval_time: 107m, exp_samples: []}
 
   # The exporter drops the series of the startup once the running phase needs as much.
   - name: the running phase counts at once, but not for a replica that ended during its startup

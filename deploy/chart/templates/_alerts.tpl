@@ -10,7 +10,7 @@ helm upgrade --reuse-values from a chart that did not have them. */ -}}
 Usage: include "kernel-gossip.alert-names" (list $ "classic") */ -}}
 {{- define "kernel-gossip.alert-names" -}}
 {{- $root := index . 0 }}{{ $names := list }}
-{{- with get (dict "classic" "files/rules/*.yaml" "workload" "files/by-workload-rules/*.yaml") (index . 1) }}
+{{- with get (dict "classic" "files/rules/*.yaml" "workload" "files/rules/*.yaml") (index . 1) }}
 {{- range $path, $_ := $root.Files.Glob . }}
 {{- range regexFindAll "- alert: \\w+" ($root.Files.Get $path) -1 }}{{ $names = append $names (trimPrefix "- alert: " .) }}{{ end }}
 {{- end }}
@@ -84,7 +84,7 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- end }}
 {{- /* These warnings are about the whole installation. An AlertmanagerConfig routes only the alerts of its own namespace.
 A rule's labels are added after its expression is evaluated, so excludeNamespaces does not match this namespace. */}}
-{{- $aboutInstallation := list "KernelGossipExporterAbsent" "KernelGossipDelaysNotMeasured" "KernelGossipCgroupsHidden" "KernelGossipLabelsOverwritten" "KernelGossipScrapeIntervalTooLong" "KernelGossipFindingsStale" }}
+{{- $aboutInstallation := list "KernelGossipExporterAbsent" "KernelGossipDelaysNotMeasured" "KernelGossipContainersNotMeasured" "KernelGossipCgroupsHidden" "KernelGossipDuplicateSeries" "KernelGossipLabelsOverwritten" "KernelGossipScrapeIntervalTooLong" "KernelGossipFindingsStale" }}
 {{- $namespace := (index . 0).Release.Namespace }}
 {{- $groups := list }}{{ $seen := list }}
 {{- range $group := (index . 1).groups }}

@@ -2,10 +2,8 @@
 {{- if or .Values.monitoring.enabled .Values.monitoring.prometheusRule.enabled }}
 {{- $labels := include "kernel-gossip.selected" (list . "rule") }}
 {{- $set := (include "kernel-gossip.alerts" . | fromJson).set }}
-{{- $folders := list (ternary "rules" "by-workload-rules" (eq $set "classic")) }}
-{{- if and (eq $set "classic") (eq (toString .Values.exporter.profile) "lean") }}{{ $folders = append $folders "lean-rules" }}{{ end }}
+{{- $folders := list "rules" }}
 {{- if include "kernel-gossip.native-rules" . }}{{ $folders = append $folders "native-rules" }}{{ end }}
-{{- /* A file replaces the file with the same name in an earlier folder. */}}
 {{- $files := dict }}
 {{- range $folders }}
 {{- range $path, $_ := $.Files.Glob (printf "files/%s/*.yaml" .) }}{{ $_ := set $files (base $path | trimSuffix ".yaml") $path }}{{ end }}

@@ -239,7 +239,7 @@ func BenchmarkQueries(b *testing.B) {
 	if *checkout != "" {
 		versions = append(versions, loadVersion(b, *checkout, *checkout))
 	}
-	groups := load(b, "workload", "../../../rules/"+rules.ByWorkload).groups
+	groups := load(b, "workload", "../../../rules/"+rules.Pattern).groups
 	original := newOriginal(b, groups, listReads(b, groups, versions))
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Otherwise, the garbage collector also uses all idle CPUs.
 

@@ -85,7 +85,7 @@ func (m *monitoring) start(ctx context.Context, b *testing.B, pods []*pod) {
 }
 
 func startPrometheus(ctx context.Context, b *testing.B, exporter, nodeExporter string) string {
-	rules, err := filepath.Abs(root + "rules/by-workload/*.yml")
+	rules, err := filepath.Abs(root + "rules/*.rules.yml")
 	require.NoError(b, err)
 	config := filepath.Join(b.TempDir(), "prometheus.yml")
 	require.NoError(b, os.WriteFile(config, fmt.Appendf(nil, prometheusConfig, rules, exporter, nodeExporter), 0o644))

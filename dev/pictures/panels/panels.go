@@ -78,7 +78,7 @@ func playDashboard(ctx context.Context, repository string, d build.Dashboard) (_
 		return nil, err
 	}
 
-	ruleFiles, err := filepath.Glob(filepath.Join(repository, "rules", rules.ByWorkload))
+	ruleFiles, err := filepath.Glob(filepath.Join(repository, "rules", rules.Pattern))
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 // the directory as a resource. The file has no extension, so that kubectl apply -f skips it.
 func writeKustomizations(root string) error {
 	for _, dir := range []string{
-		"deploy/monitoring", "dashboards/manifests", "rules/manifests", "rules/manifests/by-workload", "rules/manifests/native-histograms",
+		"deploy/monitoring", "dashboards/manifests", "rules/manifests", "rules/manifests/native-histograms",
 	} {
 		dir = filepath.Join(root, dir)
 		names, err := fs.Glob(os.DirFS(dir), "*.yaml")

@@ -87,8 +87,6 @@ func Generate(ctx context.Context, root string) error {
 		{"deploy/crds", "*.yaml", "crds"},
 		{"rules/manifests", "*.yaml", "rules"}, // Copy the manifests, because YAML merges in the rule files repeat keys.
 		{"rules/manifests/native-histograms", "*.yaml", "native-rules"},
-		{"rules/manifests/by-workload", "*.yaml", "by-workload-rules"},
-		{"rules/manifests/lean", "*.yaml", "lean-rules"},
 	} {
 		files, err := read(os.DirFS(filepath.Join(root, c.from)), c.pattern)
 		if err != nil {

@@ -27,7 +27,7 @@ import (
 )
 
 // rulesDir is relative to a package in dev/tests.
-const rulesDir = "../../../rules/by-workload"
+const rulesDir = "../../../rules"
 
 // Prometheus is also an http.RoundTripper, which responds to instant queries.
 type Prometheus struct {

@@ -8,22 +8,21 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/labeled"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 func TestAnAddedLabelChangesNoPanel(t *testing.T) {
 	incident, err := play.Read("../../../dashboards/testdata/incident/*.promql")
 	require.NoError(t, err)
 
-	for set, recording := range map[string]play.Recording{rules.Pattern: recorded(t), rules.ByWorkload: incident} {
-		files := ruleFiles(t, set)
+	for name, recording := range map[string]play.Recording{"all probes": recorded(t), "the incident": incident} {
+		files := ruleFiles(t)
 		plain := openWith(t, recording, files)
 		withLabel := openWith(t, recording, labeled.CopyRules(t, files))
 
 		for _, d := range all(t) {
 			want := numbers(scene(t, plain, d, nil))
 			got := numbers(scene(t, withLabel, d, nil))
-			assert.InDeltaMapValues(t, want, got, 1e-6, "%s with %s", d.UID, set)
+			assert.InDeltaMapValues(t, want, got, 1e-6, "%s with %s", d.UID, name)
 		}
 	}
 }

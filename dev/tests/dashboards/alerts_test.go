@@ -9,9 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/dashboards/build"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 // Alerts about a workload or about the whole cluster have no pod and no instance.
@@ -19,12 +17,11 @@ func TestAlertsAreMarked(t *testing.T) {
 	r, err := play.Parse(`load 15s
   kernel_gossip_container_info{namespace="shop",workload_kind="Deployment",workload="checkout",pod="a",container="app",instance="n1"} 1x10
   kernel_gossip_container_info{namespace="shop",workload_kind="Deployment",workload="search",pod="b",container="app",instance="n2"} 1x10
-  ALERTS{alertname="KernelGossipCPUThrottled",alertstate="firing",namespace="shop",pod="a",container="app",instance="n1"} 1x10
+  ALERTS{alertname="KernelGossipMetricsLie",alertstate="firing",namespace="shop",pod="a",container="app",instance="n1"} 1x10
   ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing",namespace="shop",workload_kind="Deployment",workload="checkout"} 1x10
   ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing",namespace="shop",workload_kind="Deployment",workload="search"} 1x10
   ALERTS{alertname="KernelGossipDegraded",alertstate="firing",reason="MapFull"} 1x10
-  ALERTS{alertname="KernelGossipFindingsStale",alertstate="firing",namespace="kernel-gossip"} 1x10
-  ALERTS{alertname="KernelGossipRestartedByCPULimit",alertstate="firing",namespace="shop"} 1x10`)
+  ALERTS{alertname="KernelGossipFindingsStale",alertstate="firing",namespace="kernel-gossip"} 1x10`)
 	require.NoError(t, err)
 	player := openWith(t, r, nil)
 	const container, checkout, search = "shop a app", "shop Deployment checkout", "shop Deployment search"
@@ -51,23 +48,5 @@ func TestAlertsAreMarked(t *testing.T) {
 			subjects = append(subjects, strings.Join(strings.Fields(mark.Metric.Get("subject")), " "))
 		}
 		assert.ElementsMatch(t, c.want, subjects, "%s %v", c.uid, c.chosen)
-	}
-}
-
-// The set "workload" leaves out recording rules, but none that a dashboard needs. Only the impact differs,
-// because each set has its own rules for stalls and dropped connections.
-func TestPanelsAreTheSameWithBothAlertSets(t *testing.T) {
-	classic, byWorkload := open(t, recorded(t)), openWith(t, recorded(t), ruleFiles(t, rules.ByWorkload))
-	showImpact := map[string][]int{build.UIDLying: {harmedTile, findingsTable}, build.UIDWorkload: {20}, build.UIDContainer: {24}}
-
-	for _, d := range all(t) {
-		read := func(player *play.Player) map[string]float64 {
-			s := scene(t, player, d, nil)
-			for _, id := range showImpact[d.UID] {
-				delete(s.Answers, id)
-			}
-			return numbers(s)
-		}
-		assert.InDeltaMapValues(t, read(classic), read(byWorkload), 1e-6, d.UID)
 	}
 }

@@ -66,7 +66,7 @@ func everything(t *testing.T) catalog {
 			c.add(s.Name(), names...)
 		}
 	}
-	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.ByWorkload), ruleFiles(t, rules.Pattern))) {
+	for _, r := range rulesOf(t, ruleFiles(t)) {
 		expr, err := parser.NewParser(parser.Options{}).ParseExpr(r.Expr)
 		require.NoError(t, err)
 		for _, name := range regexp.MustCompile(`\bkernel_gossip_operator_\w+`).FindAllString(r.Expr, -1) {
@@ -125,10 +125,10 @@ func rulesOf(t *testing.T, files []string) []rulefmt.Rule {
 	return all
 }
 
-// ruleFiles returns the paths of the rules that match the pattern of an alert set.
-func ruleFiles(t *testing.T, pattern string) []string {
+// ruleFiles returns the paths of all rule files.
+func ruleFiles(t *testing.T) []string {
 	t.Helper()
-	names, err := filepath.Glob("../../../rules/" + pattern)
+	names, err := filepath.Glob("../../../rules/" + rules.Pattern)
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
 	return append(names, "../../../rules/"+rules.NativeHistograms)

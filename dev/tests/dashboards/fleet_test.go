@@ -16,7 +16,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/modeled"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 const (
@@ -154,7 +153,7 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 		t.Skip("samples 100 replicas for an hour")
 	}
 	f := recordFleet(t, 1, hardCases())
-	f.play(ruleFiles(t, rules.ByWorkload))
+	f.play(ruleFiles(t))
 
 	for minute := 1; minute <= fleetMinutes; minute++ {
 		list := f.runOperator(minute)
@@ -199,7 +198,7 @@ func TestHarmInAFindingEndsWithTheVerdict(t *testing.T) {
 	bad := slight
 	bad.Delay = 1500 * ms
 	f := recordFleet(t, 1, map[string][]replicas{"web": {changing(phase{Load: slight}, phase{from: 10, Load: bad}, phase{from: 11, Load: slight})}})
-	f.play(ruleFiles(t, rules.ByWorkload))
+	f.play(ruleFiles(t))
 
 	for minute := 1; minute <= fleetMinutes; minute++ {
 		listed := harm.Cell(f.runOperator(minute)["web"])
@@ -220,7 +219,7 @@ func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 
 			f := recordFleet(t, seed, map[string][]replicas{"web": {steady(30, traffic(1, 0.001, 200*ms))}})
 			require.NotEmpty(t, f.events, "single exporters see harm")
-			f.play(ruleFiles(t, rules.ByWorkload))
+			f.play(ruleFiles(t))
 
 			for minute := 1; minute <= fleetMinutes; minute++ {
 				harmed, _ := readOverview(t, f.player, atMinute(minute))
@@ -235,7 +234,7 @@ func TestOutliersInAFleetAreNoHarm(t *testing.T) {
 
 func TestBurstsWarnAlthoughNoWindowHasTwo(t *testing.T) {
 	f := recordFleet(t, 1, map[string][]replicas{"web": {changing(phase{Load: traffic(20, 1, 300*ms), burstEvery: 7})}})
-	f.play(ruleFiles(t, rules.ByWorkload))
+	f.play(ruleFiles(t))
 
 	assert.Contains(t, f.query(warnedMinutes, fleetMinutes), "web")
 	assert.True(t, f.events[0].About().Timestamp.After(atMinute(8)), "the first burst causes no finding")

@@ -31,7 +31,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 // playIncident plays the recording of dev/testbed/cmd/incident, which has the recommended profile, with the recommended rules.
@@ -39,7 +38,7 @@ func playIncident(t *testing.T) *play.Player {
 	t.Helper()
 	r, err := play.Read("../../../dashboards/testdata/incident/*.promql")
 	require.NoError(t, err)
-	return openWith(t, r, ruleFiles(t, rules.ByWorkload))
+	return open(t, r)
 }
 
 // The recording has no pod starts, and none of the exporter's metrics about itself.

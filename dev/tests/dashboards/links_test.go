@@ -11,8 +11,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 // follow returns the dashboard that a link points to, and the link's query parameters.
@@ -80,10 +78,10 @@ func TestAlertsLeadToPanels(t *testing.T) {
 		"KernelGossipScrapeIntervalTooLong": "Exporters",
 		"KernelGossipDegraded":              "Exporters",
 		"KernelGossipFindingsStale":         "Age of the findings about workloads",
-		"KernelGossipIncomingWorkDelayed":   "Slowest 1% of requests, over 5 minutes",
+		"KernelGossipDuplicateSeries":       "Exporters",
 	}
 
-	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
+	for _, r := range rulesOf(t, ruleFiles(t)) {
 		if r.Alert == "" {
 			continue
 		}

@@ -11,13 +11,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
-// open evaluates the classic rules over a recording.
+// open evaluates the rules over a recording.
 func open(t *testing.T, r play.Recording) *play.Player {
 	t.Helper()
-	return openWith(t, r, ruleFiles(t, rules.Pattern))
+	return openWith(t, r, ruleFiles(t))
 }
 
 func openWith(t *testing.T, r play.Recording, ruleFiles []string) *play.Player {

@@ -15,7 +15,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dashboards/build"
 	"github.com/kernel-gossip/kernel-gossip/dev/pictures/panels"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 // visitor uses the dashboards of the cluster "west", in a store that also has the cluster "east".
@@ -130,7 +129,7 @@ func (v *visitor) followAlerts(t *testing.T) {
 	}
 	data := template.AlertTemplateData(labels, nil, "", promql.Sample{})
 
-	for _, r := range rulesOf(t, slices.Concat(ruleFiles(t, rules.Pattern), ruleFiles(t, rules.ByWorkload))) {
+	for _, r := range rulesOf(t, ruleFiles(t)) {
 		if r.Alert == "" {
 			continue
 		}

@@ -36,7 +36,7 @@ func boot(t *testing.T) *machine {
 	work := t.TempDir()
 	m := &machine{files: filepath.Join(work, "srv")}
 	const copyFiles = `mkdir -m 755 "$1" && cp -r testdata "$1" && cd "$2" &&
-		cp -r --parents bin/*.deb bin/kernel-gossip-exporter packaging/compose rules/by-workload "$1"`
+		cp -r --parents bin/*.deb bin/kernel-gossip-exporter packaging/compose rules/*.rules.yml "$1"`
 	out, err := exec.CommandContext(t.Context(), "sh", "-c", copyFiles, "sh", m.files, root).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 

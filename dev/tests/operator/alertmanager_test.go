@@ -23,7 +23,7 @@ const outage = time.Minute
 // and metrics. It selects one cgroup, and has a window of 10 seconds instead of 5 minutes. There is
 // no real pod, so the rule sets a pod label.
 const throttleRule = `
-      - alert: KernelGossipCPUThrottled
+      - alert: KernelGossipMetricsLie
         expr: |
           rate(kernel_gossip_cpu_throttled_periods_total{container=%[1]q}[10s])
             / rate(kernel_gossip_cpu_periods_total{container=%[1]q}[10s]) > 0.25

@@ -366,8 +366,8 @@ func (o *process) alert(t *testing.T, labels, annotations string) {
 // number of cores.
 func (o *process) tooLow(t *testing.T, namespace, kind, neededCores string) {
 	t.Helper()
-	o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipWorkloadLimitTooLow","namespace":%q,"workload":"web","workload_kind":%q,"container":"app"`, namespace, kind),
-		`"throttle_percentage":"40","limit_cores":"0.2","needed_limit_cores":"`+neededCores+`"`)
+	o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipCPULimitHarmful","namespace":%q,"workload":"web","workload_kind":%q`, namespace, kind),
+		`"evidence":"app/throttled=0.4 app/limit=0.2 app/recommended=`+neededCores+`"`)
 }
 
 // throttledPod returns the event of a throttled container.

@@ -2,8 +2,6 @@ package operator
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -63,7 +61,7 @@ func TestPrintedCommands(t *testing.T) {
 				want = 3000 // A limit in whole CPUs gets no margin.
 			}
 			// An alert does not carry the QoS class.
-			o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipCPUThrottled","namespace":%q,"pod":%q,"container":"app"`, ns, name),
+			o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipMetricsLie","namespace":%q,"pod":%q,"container":"app"`, ns, name),
 				`"throttle_percentage":"50","limit_cores":"1"`)
 			w := b.whisper(t, ns, name+"-kw")
 			require.NotEmpty(t, w.Status.Recommendations)
@@ -98,37 +96,18 @@ func TestPrintedCommands(t *testing.T) {
 		assert.Empty(t, b.await(t, ns, "roomy-kw", soon, resolved).Status.Recommendations)
 	})
 
-	t.Run("the runbook's command that removes a limit", func(t *testing.T) {
-		web := deploymentIn(b.namespace(t, "unlimited"))
-		require.NoError(t, b.api.Create(t.Context(), web))
-		runbook, err := os.ReadFile("../../../rules/runbooks/KernelGossipCPUThrottledNeedlessly.md")
-		require.NoError(t, err)
-		command := regexp.MustCompile("kubectl patch [^`]+").FindString(string(runbook))
-		require.NotEmpty(t, command, "the runbook has no such command")
-		_, err = b.run(t.Context(), strings.NewReplacer("NAMESPACE", web.Namespace, "NAME", web.Name, "CONTAINER", "app").Replace(command))
-		require.NoError(t, err, command)
-		changed := &appsv1.Deployment{}
-		require.NoError(t, b.api.Get(t.Context(), client.ObjectKeyFromObject(web), changed))
-		delete(web.Spec.Template.Spec.Containers[1].Resources.Limits, corev1.ResourceCPU)
-		assert.Equal(t, web.Spec.Template, changed.Spec.Template)
-	})
-
 	t.Run("a workload's template", func(t *testing.T) {
 		web := deploymentIn(ns)
 		require.NoError(t, b.api.Create(t.Context(), web))
-		about := fmt.Sprintf(`"namespace":%q,"workload":"web","workload_kind":"Deployment","container":"app"`, ns)
-		o.alert(t, `"alertname":"KernelGossipWorkloadLimitTooLow",`+about,
-			`"throttle_percentage":"40","budget_percentage":"1","limit_cores":"0.5","needed_limit_cores":"1.2","request_cores":"0.25","needed_request_cores":"0.4"`)
+		o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipCPULimitHarmful","namespace":%q,"workload":"web","workload_kind":"Deployment"`, ns),
+			`"evidence":"app/throttled=0.4 app/recommended=1.2"`)
 		w := &v1alpha1.WorkloadWhisper{}
-		read := func() {
-			require.NoError(t, b.api.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "deployment.web.app"}, w))
-		}
-		read()
+		require.NoError(t, b.api.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "deployment.web.app"}, w))
 		require.Len(t, w.OwnerReferences, 1)
 		assert.Equal(t, web.UID, w.OwnerReferences[0].UID)
 		assert.Equal(t, v1alpha1.Active, w.Status.Phase)
-		require.Len(t, w.Status.Recommendations, 2)
-		for i, want := range []string{"1200m 250m 64Mi", "1200m 400m 64Mi"} {
+		require.Len(t, w.Status.Recommendations, 1)
+		for i, want := range []string{"1200m 250m 64Mi"} {
 			command := w.Status.Recommendations[i].Command
 			_, err := b.run(t.Context(), command)
 			require.NoError(t, err, command)
@@ -140,11 +119,6 @@ func TestPrintedCommands(t *testing.T) {
 		_, err := b.server.Kubectl(t.Context(), strings.NewReader(w.Status.Patch), "apply", "--dry-run=server", "--server-side", "--force-conflicts", "-f", "-")
 		require.NoError(t, err, w.Status.Patch)
 
-		o.alert(t, `"alertname":"KernelGossipWorkloadLimitChanged",`+about, `"throttle_percentage":"1.5","limit_cores":"1.2"`)
-		read()
-		require.Len(t, w.Status.Changes, 1)
-		assert.Equal(t, new(1.0), w.Status.Changes[0].PredictedPercentage)
-		assert.Equal(t, new(1.5), w.Status.Changes[0].MeasuredPercentage)
 		list := b.kubectl(t, "get", "kernel-gossip", "-n", ns)
 		assert.Contains(t, list, "workloadwhisper.kernel-gossip.dev/deployment.web.app")
 		assert.Contains(t, list, "kernelwhisper.kernel-gossip.dev/raised-kw")

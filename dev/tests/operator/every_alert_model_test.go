@@ -39,7 +39,7 @@ func (e *steadyExporter) add(container, workload string, parts ...steadyValues) 
 	}
 }
 
-// newSteadyExporter gives each modeled pod its own namespace. Services have none.
+// newSteadyExporter gives each modeled pod its own namespace. A service's namespace is its machine.
 func newSteadyExporter() *steadyExporter {
 	throttled := steadyValues{
 		"cpu_limit_cores": 0.5, "cpu_recommended_limit_cores": 1.1, `cpu_reported_cores,source="kubelet"`: 0.2,
@@ -55,7 +55,6 @@ func newSteadyExporter() *steadyExporter {
 		"requests_skipped_total": 10, "cpu_throttle_delay_lower_bound_seconds": 0.1, "cpu_throttle_queue_seconds": 1.8,
 	}
 	rarely := steadyValues{"cpu_periods_total": 10, "cpu_throttled_periods_total": 2, "cpu_effective_throttled_periods_total": 2}
-	backlog := steadyValues{"cpu_limit_untold_periods_total,WORKLOAD": 3, `cpu_limit_needed_cores_count,WORKLOAD,phase="running"`: 1}
 	troubled := steadyValues{
 		"cpu_usage_seconds_total": 0.2, "cpu_runqueue_wait_seconds_sum": 0.6, `cpu_wait_by_seconds_total,by_container="other"`: 0.1,
 		`cpu_wait_by_seconds_total,by_namespace="ci",by_pod="build",by_container="make"`: 0.5,
@@ -71,8 +70,6 @@ func newSteadyExporter() *steadyExporter {
 		"throttled": {throttled},
 		"measured":  {throttled, rarely, measured},
 		"estimated": {throttled, rarely, estimated},
-		"backlog":   {throttled, backlog},
-		"oversized": {{"cpu_limit_cores": 0.5, "cpu_recommended_limit_cores": 0.2}},
 		"troubled":  {troubled},
 	} {
 		e.add(fmt.Sprintf(`namespace=%q,pod="web-7d4b9c5f6-x2x4q",container="app"`, ns), `,workload="web",workload_kind="Deployment"`, parts...)
@@ -80,9 +77,8 @@ func newSteadyExporter() *steadyExporter {
 	for _, ns := range []string{"bare", "unrecorded"} {
 		e.add(fmt.Sprintf(`namespace=%q,pod="bare",container="app"`, ns), `,workload="bare",workload_kind="Pod"`, throttled, rarely, measured)
 	}
-	e.add(`container="/throttled.service"`, "", throttled)
-	e.add(`container="/measured.service"`, "", throttled, rarely, measured)
-	e.add(`container="/estimated.service"`, "", throttled, rarely, estimated)
+	e.add(`namespace="localhost",container="/throttled.service"`, `,workload="/throttled.service",workload_kind="Cgroup"`, throttled)
+	e.add(`namespace="localhost",container="/measured.service"`, `,workload="/measured.service",workload_kind="Cgroup"`, throttled, rarely, measured)
 
 	return e
 }
@@ -98,21 +94,11 @@ func (s steadySeries) at(sinceStart time.Duration) float64 {
 	return s.value
 }
 
-// past returns the earlier scrapes, and the hourly records for the alerts about several days.
+// past returns the earlier scrapes.
 func (e *steadyExporter) past() *history.History {
 	h := history.New(e.started)
 	for _, s := range e.series {
 		h.Add(s.name, s.labels, steadyFor, time.Minute, func(ago time.Duration) float64 { return s.at(-ago) })
-	}
-
-	const oversized = `namespace="oversized",workload="web",workload_kind="Deployment",container="app"`
-	for record, value := range map[string]float64{"cpu_usage_cores:max1h": 0.1, "cpu_limit_known_periods:increase1h": 36000} {
-		h.Add("workload:kernel_gossip_"+record, oversized, 7*24*time.Hour, time.Hour, func(time.Duration) float64 { return value })
-	}
-
-	const throttled = `instance="n1",namespace="throttled",pod="web-7d4b9c5f6-x2x4q",container="app"`
-	for record, value := range map[string]float64{"cpu_periods:increase1h": 4 * 3600, "cpu_throttled_periods:increase1h": 3 * 3600} {
-		h.Add("container:kernel_gossip_"+record, throttled, 24*time.Hour, time.Hour, func(time.Duration) float64 { return value })
 	}
 
 	return h

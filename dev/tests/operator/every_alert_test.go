@@ -26,7 +26,7 @@ import (
 
 // alertCase is one alert about one model of steadyExporter.
 type alertCase struct {
-	alert string // without the prefix KernelGossip, and with the label window
+	alert string // without the prefix KernelGossip
 	model string
 	want  string // a pattern for the result of describeFindings
 }
@@ -44,50 +44,24 @@ func (c alertCase) namespace() string {
 const (
 	throttledWhisper = `KernelWhisper warning .* 500m to 1100m: .*Metrics show 40% usage, kernel shows 75% throttled`
 	measuredWhisper  = `KernelWhisper warning "latency \+150ms" 500m to 1100m: .*Metrics show 40% usage, kernel shows 20% throttled`
-	queuedWhisper    = `KernelWhisper warning "latency >\d+ms, queued ~2s" 500m to 1100m: .*Metrics show 40% usage, kernel shows 20% throttled`
 	measuredWorkload = `WorkloadWhisper warning "latency \+150ms" 500m to 1100m`
 	tooLowWorkload   = `WorkloadWhisper .* 500m to 1100m`
 )
 
-var alertCases = map[string][]alertCase{
-	rules.Pattern: {
-		{"CPUThrottled", "throttled", throttledWhisper},
-		{"CPUThrottled", "/throttled.service", throttledWhisper},
-		{"CPUThrottledNeedlessly", "throttled", throttledWhisper},
-		{"MetricsLie", "throttled", throttledWhisper},
-		{"MetricsLieBurn1h", "throttled", throttledWhisper},
-		{"MetricsLieBurn6h", "throttled", throttledWhisper},
-		{"MetricsLieBurn1d", "throttled", throttledWhisper},
-		{"MetricsLieBurn3d", "throttled", throttledWhisper},
-		{"RequestsThrottled", "measured", measuredWorkload},
-		{"RequestsThrottled", "bare", measuredWhisper},
-		{"RequestsThrottled", "/measured.service", measuredWhisper},
-		{"IncomingWorkDelayed", "estimated", queuedWhisper},
-		{"IncomingWorkDelayed", "/estimated.service", queuedWhisper},
-		{"WorkloadLimitTooLow", "throttled", tooLowWorkload},
-		{"WorkloadLimitUntold", "backlog", tooLowWorkload},
-		{"WorkloadLimitTooHigh", "oversized", `WorkloadWhisper info .* 500m to 2\d0m`},
-		{"CPUStarved", "troubled", `KernelWhisper warning "stalled 75%"`},
-		{"MemoryStalled", "troubled", `KernelWhisper warning "stalled 30%" 256Mi`},
-		{"OOMKilled", "troubled", `KernelWhisper critical "OOM kills" 256Mi`},
-		{"TCPRetransmits", "troubled", `KernelWhisper warning .*retransmits 20.0%`},
-		{"AcceptQueueFull", "troubled", `KernelWhisper warning "20% not accepted"`},
-		{"ConnectionsRefused", "troubled", `KernelWhisper info .*20.0% of the connection attempts`},
-		{"PacketsDropped", "troubled", `KernelWhisper warning .*drops \d+ packets per second`},
-		{"SecurityEvent", "troubled", `KernelWhisper critical .*kernel module`},
-	},
-	rules.ByWorkload: {
-		{"CPULimitHarmful", "measured", measuredWorkload},
-		{"CPULimitHarmful", "estimated", `WorkloadWhisper warning "latency >\d+ms, queued ~2s" 500m to 1100m`},
-		{"CPULimitHarmful", "bare", measuredWhisper},
-		{"CPULimitHarmful", "unrecorded", measuredWhisper},
-		{"CPULimitLow", "throttled", tooLowWorkload},
-		{"WaitingForCPU", "troubled", `KernelWhisper warning .*starved of CPU`},
-		{"DroppingConnections", "troubled", `KernelWhisper warning .*accept queue overflows for 20.0%`},
-		{"ShortOfMemory", "troubled", `KernelWhisper warning .*memory`},
-		{"HostTampering", "troubled", `KernelWhisper warning .*kernel module`},
-		{"CPUThrottlingHigh", "throttled", `KernelWhisper warning .* 500m to .*75.0% throttled`},
-	},
+var alertCases = []alertCase{
+	{"MetricsLie", "throttled", throttledWhisper},
+	{"MetricsLie", "/throttled.service", throttledWhisper},
+	{"CPULimitHarmful", "/measured.service", measuredWhisper},
+	{"CPULimitHarmful", "measured", measuredWorkload},
+	{"CPULimitHarmful", "estimated", `WorkloadWhisper warning "latency >\d+ms, queued ~2s" 500m to 1100m`},
+	{"CPULimitHarmful", "bare", measuredWhisper},
+	{"CPULimitHarmful", "unrecorded", measuredWhisper},
+	{"CPULimitLow", "throttled", tooLowWorkload},
+	{"WaitingForCPU", "troubled", `KernelWhisper warning .*starved of CPU`},
+	{"DroppingConnections", "troubled", `KernelWhisper warning .*accept queue overflows for 20.0%`},
+	{"ShortOfMemory", "troubled", `KernelWhisper warning .*memory`},
+	{"HostTampering", "troubled", `KernelWhisper warning .*kernel module`},
+	{"CPUThrottlingHigh", "throttled", `KernelWhisper warning .* 500m to .*75.0% throttled`},
 }
 
 // quietNamespace gets the alerts that must create nothing.
@@ -111,11 +85,11 @@ type ruleFile struct {
 	Groups []ruleGroup `json:"groups"`
 }
 
-// writeRules writes a set of rules without its waiting times. An alert without a case fires at once, with the labels of
+// writeRules writes the rules without its waiting times. An alert without a case fires at once, with the labels of
 // an existing pod. The second result lists those alerts.
-func writeRules(t *testing.T, set string) (path string, quiet []string) {
+func writeRules(t *testing.T) (path string, quiet []string) {
 	t.Helper()
-	names, err := fs.Glob(rules.Files(), set)
+	names, err := fs.Glob(rules.Files(), rules.Pattern)
 	require.NoError(t, err)
 	route, err := fs.ReadFile(rules.Files(), rules.Alertmanager)
 	require.NoError(t, err)
@@ -130,19 +104,17 @@ func writeRules(t *testing.T, set string) (path string, quiet []string) {
 			all = append(all, g.Rules...)
 		}
 	}
-	if set == rules.ByWorkload { // The alert of kubernetes-mixin has these labels, and no values.
-		all = append(all, plainRule{Alert: "CPUThrottlingHigh", Expr: "max by (namespace, pod, container) (container:kernel_gossip_cpu_throttled_periods:ratio_rate5m) > 0.25"})
-	}
+	// The alert of kubernetes-mixin has these labels, and no values.
+	all = append(all, plainRule{Alert: "CPUThrottlingHigh", Expr: "max by (namespace, pod, container) (container:kernel_gossip_cpu_throttled_periods:ratio_rate5m) > 0.25"})
 
 	for i, r := range all {
-		name := strings.TrimPrefix(r.Alert, "KernelGossip") + r.Labels["window"]
+		name := strings.TrimPrefix(r.Alert, "KernelGossip")
 		switch {
 		case r.Alert == "":
-		case slices.ContainsFunc(alertCases[set], func(c alertCase) bool { return c.alert == name }):
+		case slices.ContainsFunc(alertCases, func(c alertCase) bool { return c.alert == name }):
 			assert.Regexp(t, `(?m)^ +- alertname =~ .*\b`+r.Alert+`\b`, string(route))
 		default:
-			isAboutPod := strings.Contains(r.Annotations["dashboard_url"], "var-namespace")
-			assert.Equal(t, slices.Contains([]string{"WorkloadLimitChanged", "RestartedByCPULimit"}, name), isAboutPod, "%s needs a case", name)
+			assert.NotContains(t, r.Annotations["dashboard_url"], "var-namespace", "%s needs a case", name)
 
 			all[i].Expr = `kernel_gossip_container_info{namespace="throttled"}`
 			all[i].Labels["namespace"] = quietNamespace
@@ -157,12 +129,12 @@ func writeRules(t *testing.T, set string) (path string, quiet []string) {
 
 // isolateAlerts returns alert_relabel_configs that keep the alerts of the cases, and move each to its namespace.
 func isolateAlerts(cases []alertCase) string {
-	const source = `source_labels: [alertname, window, namespace, container], separator: ""`
+	const source = `source_labels: [alertname, namespace, workload], separator: ""`
 
-	kept := []string{".*" + quietNamespace + "app"}
+	kept := []string{".*" + quietNamespace + "web"}
 	var moves []string
 	for _, c := range cases {
-		pattern := "(KernelGossip)?" + c.alert + c.model + "(app)?"
+		pattern := "(KernelGossip)?" + c.alert + "(localhost)?" + c.model + "(web|bare)?"
 		kept = append(kept, pattern)
 		if !c.isService() {
 			moves = append(moves, fmt.Sprintf("{%s, regex: %q, target_label: namespace, replacement: %s}", source, pattern, c.namespace()))
@@ -222,9 +194,8 @@ func TestEveryAlertAloneYieldsItsFinding(t *testing.T) {
 	exporter := httptest.NewServer(model)
 	t.Cleanup(exporter.Close)
 
-	cases := slices.Concat(alertCases[rules.Pattern], alertCases[rules.ByWorkload])
 	b.replacePod(t, b.web(t, quietNamespace, "100m", "500m", nil), onNode("n1"))
-	for _, c := range cases {
+	for _, c := range alertCases {
 		if !c.isService() {
 			web := b.web(t, c.namespace(), "100m", "500m", nil)
 			b.replacePod(t, web, onNode("n1"))
@@ -236,20 +207,16 @@ func TestEveryAlertAloneYieldsItsFinding(t *testing.T) {
 	operator := b.start(t, "--exporter.url="+exporter.URL, "--web.bearer-token-file="+write(t, token))
 	alertmanager := startGuidesAlertmanager(t, operator, token)
 
-	var quiet []string
-	// The set "workload" counts each evaluation as a minute.
-	for set, interval := range map[string]string{rules.Pattern: "3s", rules.ByWorkload: "1s"} {
-		file, withoutCase := writeRules(t, set)
-		quiet = append(quiet, withoutCase...)
-		model.past().Serve(t, fmt.Sprintf(`global: {scrape_interval: 5s, evaluation_interval: %s}
+	// The warnings count each evaluation as a minute.
+	file, quiet := writeRules(t)
+	model.past().Serve(t, fmt.Sprintf(`global: {scrape_interval: 5s, evaluation_interval: 1s}
 rule_files: [%q]
 alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}], alert_relabel_configs: %s}
 scrape_configs: [{job_name: exporter, honor_labels: true, static_configs: [{targets: [%q]}]}]
-`, interval, file, strings.TrimPrefix(alertmanager.url, "http://"), isolateAlerts(alertCases[set]), exporter.Listener.Addr()), "--rules.alert.resend-delay=2s")
-	}
+`, file, strings.TrimPrefix(alertmanager.url, "http://"), isolateAlerts(alertCases), exporter.Listener.Addr()), "--rules.alert.resend-delay=2s")
 
 	deadline := time.Now().Add(3 * soon)
-	for _, c := range cases {
+	for _, c := range alertCases {
 		assert.EventuallyWithT(t, func(check *assert.CollectT) {
 			found := b.describeFindings(t, c.namespace(), c.model)
 			require.Len(check, found, 1)

@@ -207,29 +207,20 @@ func usage(p *corev1.Pod, key corev1.ResourceName) int64 {
 func (c *trial) advice(o *process, findings *store.Kubernetes) []v1alpha1.Recommendation {
 	r := c.resources(&c.before.Spec)
 	limit := r.Limits.Cpu().AsApproximateFloat64()
-	alert, need := "TooLow", limit*(1.4+3*c.Float64())
+	finding, need := v1alpha1.LimitTooLow, limit*(1.4+3*c.Float64())
 	if limit >= 2 && c.oneIn(2) {
-		alert, need = "TooHigh", limit*(0.05+0.4*c.Float64())
+		finding, need = v1alpha1.LimitTooHigh, limit*(0.05+0.4*c.Float64())
 	}
-	history := `"observed_hours":"25"`
-	if c.week = alert == "TooHigh" || !c.oneIn(4); c.week {
-		history = `"observed_hours":"168","week_covered":"1"`
-	}
-	annotations := history + fmt.Sprintf(`,"throttle_percentage":"40","replicas":"%d","limit_cores":"%g","request_cores":"%g","needed_limit_cores":"%.3f"`,
-		c.replicas, limit, r.Requests.Cpu().AsApproximateFloat64(), need)
-	if c.oneIn(2) {
-		annotations += fmt.Sprintf(`,"needed_request_cores":"%.3f"`, need*oneOf(c.generated, 0.2, 0.6, 1))
-	}
-	if memory := r.Limits.Memory().AsApproximateFloat64(); memory > 0 && c.oneIn(2) {
-		workingSet := memory * oneOf(c.generated, 0.1, 0.7, 0.9, 0.99)
-		annotations += fmt.Sprintf(`,"memory_limit_bytes":"%.0f","needed_memory_request_bytes":"%.0f","needed_memory_limit_bytes":"%.0f"`, memory, workingSet, 1.2*workingSet)
-	}
-	labels := fmt.Sprintf(`"alertname":"KernelGossipWorkloadLimit%s","namespace":%q,"workload":"web","workload_kind":%q,"container":%q`, alert, c.namespace, c.kind, c.container)
-	if c.measured = alert == "TooHigh" || c.oneIn(3); c.measured {
-		require.NoError(c.t, findings.AcceptWorkload(c.t.Context(), c.measurement(labels, annotations)))
+
+	c.measured = finding == v1alpha1.LimitTooHigh || !c.oneIn(3)
+	c.week = finding == v1alpha1.LimitTooHigh || c.measured && !c.oneIn(4)
+	if c.measured {
+		require.NoError(c.t, findings.AcceptWorkload(c.t.Context(), c.measurement(finding, need)))
 	} else {
-		o.alert(c.t, labels, annotations)
+		o.alert(c.t, fmt.Sprintf(`"alertname":"KernelGossipCPULimitHarmful","namespace":%q,"workload":"web","workload_kind":%q`, c.namespace, c.kind),
+			fmt.Sprintf(`"evidence":"%[1]s/throttled=0.4 %[1]s/recommended=%.3[2]f"`, c.container, need))
 	}
+
 	w := &v1alpha1.WorkloadWhisper{}
 	name := strings.ToLower(c.kind) + ".web.app"
 	if c.container == "" {
@@ -241,17 +232,33 @@ func (c *trial) advice(o *process, findings *store.Kubernetes) []v1alpha1.Recomm
 	return w.Status.Recommendations
 }
 
-// measurement returns an alert's report with the evidence that only a query of Prometheus provides.
-// Without that evidence, no request is lowered.
-func (c *trial) measurement(labels, annotations string) workload.Report {
-	decode := func(members string) (m map[string]string) {
-		require.NoError(c.t, json.Unmarshal([]byte("{"+members+"}"), &m))
-		return m
+// measurement returns a report with the evidence that only a query of Prometheus provides. Without that evidence, no
+// request is lowered.
+func (c *trial) measurement(finding v1alpha1.Finding, needCores float64) workload.Report {
+	r := c.resources(&c.before.Spec)
+	toMillicores := func(cores float64) *float64 { return new(math.Round(1000*cores) / 1000) }
+	e := v1alpha1.WorkloadEvidence{
+		ThrottlePercentage: new(40.0), Replicas: new(c.replicas), ObservedHours: new(25.0), WeekCovered: c.week,
+		CPULimitCores: toMillicores(r.Limits.Cpu().AsApproximateFloat64()), CPURequestCores: toMillicores(r.Requests.Cpu().AsApproximateFloat64()),
+		NeededCPULimitCores: toMillicores(needCores), CPUWaitPercentage: new(oneOf(c.generated, 0.1, 4)), MemoryLimitHits: new(int64(0)),
 	}
-	r, _, err := workload.Decode(decode(labels), decode(annotations), true, time.Now())
-	require.NoError(c.t, err)
-	r.Measured, r.Evidence.CPUWaitPercentage, r.Evidence.MemoryLimitHits = true, new(oneOf(c.generated, 0.1, 4)), new(int64(0))
-	return r
+	if c.week {
+		e.ObservedHours = new(168.0)
+	}
+	if c.oneIn(2) {
+		e.NeededCPURequestCores = toMillicores(needCores * oneOf(c.generated, 0.2, 0.6, 1))
+	}
+	if memory := r.Limits.Memory().AsApproximateFloat64(); memory > 0 && c.oneIn(2) {
+		workingSet := math.Round(memory * oneOf(c.generated, 0.1, 0.7, 0.9, 0.99))
+		e.MemoryLimitBytes = &memory
+		e.NeededMemoryRequestBytes = &workingSet
+		e.NeededMemoryLimitBytes = new(math.Round(1.2 * workingSet))
+	}
+
+	return workload.Report{
+		Namespace: c.namespace, Kind: c.kind, Name: "web", Container: c.container,
+		Finding: finding, Measured: true, Firing: true, Started: time.Now(), Evidence: e,
+	}
 }
 
 // checkText checks that text from the workload's metadata stays text.

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +14,6 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/labeled"
-	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
 func assertNoFragileJoin(tb testing.TB, query string) {
@@ -26,7 +24,7 @@ func assertNoFragileJoin(tb testing.TB, query string) {
 }
 
 func TestJoinsWithRecordsNameTheirLabels(t *testing.T) {
-	for _, rule := range slices.Concat(allRules(t), rulesIn(t, filesOf(t, rules.Lean))) {
+	for _, rule := range allRules(t) {
 		assertNoFragileJoin(t, rule.Expr)
 	}
 }
@@ -155,23 +153,20 @@ func TestALabelThatIsAddedLaterFailsNoRule(t *testing.T) {
 	t.Parallel()
 	const stopped, resumed, end = 62 * minute, 69 * minute, 123 * minute
 
-	for pattern, alert := range map[string]string{rules.Pattern: "KernelGossipWorkloadLimitTooLow", rules.ByWorkload: "KernelGossipCPULimitHarmful"} {
-		files, err := filepath.Glob("../../../rules/" + pattern)
-		require.NoError(t, err)
-		s := newSimulation(t, files, true)
+	files := rulePaths(t)
+	s := newSimulation(t, files, true)
 
-		for at := minute; at <= end; at += minute {
-			switch at {
-			case stopped:
-				s.groups = nil
-			case resumed:
-				s.files = labeled.CopyRules(t, files)
-				s.restart()
-			}
-			s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
-			s.advance(at)
+	for at := minute; at <= end; at += minute {
+		switch at {
+		case stopped:
+			s.groups = nil
+		case resumed:
+			s.files = labeled.CopyRules(t, files)
+			s.restart()
 		}
-
-		assert.Len(t, s.query(fmt.Sprintf(`ALERTS{alertname=%q,alertstate="firing"}`, alert), end), 1, alert)
+		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
+		s.advance(at)
 	}
+
+	assert.Len(t, s.query(`ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}`, end), 1)
 }

@@ -20,14 +20,18 @@ func TestWorkloadFindingHasTheDelayOfTheAlerts(t *testing.T) {
 	traced := series("requests_slower_total", `than="0"`, "0+1000x92") +
 		series("requests_slower_seconds_total", `than="0",spent="all"`, "0+270x92") +
 		series("requests_slower_seconds_total", `than="0",spent="throttled"`, "0+195x80 15600x11")
+	verdict := func(evidence, seconds string) string {
+		return series("requests_is_server", "", "1x92") +
+			series("requests_harmful_delay_seconds", `workload="web",workload_kind="Deployment",evidence="`+evidence+`"`, seconds+"x80 0x11")
+	}
 
 	for name, c := range map[string]struct {
 		series  string
 		want    v1alpha1.Impact
 		slowest *float64
 	}{
-		"HTTP":       {bound + traced, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.195}, new(0.27)},
-		"gRPC":       {bound + skipped + queue, v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.057, LowerBound: true, QueueSeconds: 0.33}, nil},
+		"HTTP":       {bound + traced + verdict("requests_delayed", "0.195"), v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.195}, new(0.27)},
+		"gRPC":       {bound + skipped + queue + verdict("work_delayed", "0.057"), v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.057, LowerBound: true, QueueSeconds: 0.33}, nil},
 		"a consumer": {bound + queue, v1alpha1.Impact{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 0.33}, nil},
 		"no server":  {bound, v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm}, nil},
 	} {

@@ -15,9 +15,9 @@ import (
 
 var churn = flag.Duration("churn", 4*time.Hour, "the modeled time of TestEndedRunsLeaveNoSeries")
 
-func simulateWorkloadSet(t *testing.T, stalenessMarkers bool) *simulation {
+func simulateRules(t *testing.T, stalenessMarkers bool) *simulation {
 	t.Helper()
-	files, err := filepath.Glob("../../../rules/" + rules.ByWorkload)
+	files, err := filepath.Glob("../../../rules/" + rules.Pattern)
 	require.NoError(t, err)
 
 	return newSimulation(t, files, stalenessMarkers)
@@ -36,7 +36,7 @@ func (s *simulation) listWorkloads(expr string, at time.Duration) (names []strin
 // if it has a sample in the last hour.
 func TestEndedRunsLeaveNoSeries(t *testing.T) {
 	t.Parallel()
-	s := simulateWorkloadSet(t, true)
+	s := simulateRules(t, true)
 	for now := time.Duration(0); now <= *churn; now += minute {
 		for i := range 10 {
 			name := fmt.Sprint("web-", i)
@@ -61,7 +61,7 @@ func TestEndedRunsLeaveNoSeries(t *testing.T) {
 func TestOnlyRecurringKindsKeepTheirRecords(t *testing.T) {
 	const end = 80 * minute
 	for _, markers := range []bool{true, false} {
-		s := simulateWorkloadSet(t, markers)
+		s := simulateRules(t, markers)
 		for now := time.Duration(0); now <= end; now += minute {
 			s.scrape(replica{kind: "PodSet", workload: "kafka", pod: "kafka"}, minute)
 			s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-2"}, minute)
@@ -87,7 +87,7 @@ func TestOnlyRecurringKindsKeepTheirRecords(t *testing.T) {
 // Only the workload "strict" overrides the budget of its namespace.
 func TestNamespaceBudgetAppliesToEveryKind(t *testing.T) {
 	const end = 25 * minute
-	s := simulateWorkloadSet(t, true)
+	s := simulateRules(t, true)
 	for now := time.Duration(0); now <= end; now += minute {
 		s.set("exporter_build_info", 1)
 		s.set("operator_namespace_throttle_budget", 1, "namespace", "shop", "budget", "off")

@@ -46,12 +46,12 @@ func TestSteadyContainers(t *testing.T) {
 		story           story
 		state           func(time.Duration) state
 		finding, reason string
-		alerts          []string
+		isTooLow        bool
 		predicts        bool
 	}{
-		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow warning 500m", "expected to be enough", []string{"LimitTooLow"}, true},
-		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold warning 1100m", limit.BacklogReason, []string{"LimitUntold"}, true},
-		"a step":    {story{}, always(step), "LimitUntold warning 8800m", limit.LargeStepReason, []string{"LimitUntold"}, false},
+		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow warning 500m", "expected to be enough", true, true},
+		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold warning 1100m", limit.BacklogReason, true, true},
+		"a step":    {story{}, always(step), "LimitUntold warning 8800m", limit.LargeStepReason, true, false},
 
 		"only the margin of one core is missing":  {state: always(busy(1, 1.1, 0.05))},
 		"only the margin of two cores is missing": {state: always(backlogged(2, 2.1))},
@@ -59,27 +59,25 @@ func TestSteadyContainers(t *testing.T) {
 
 		"node_exporter at 250m":               {state: always(at250m)},
 		"node_exporter at 250m without rules": {story: story{noRules: true}, state: always(at250m)},
-		"node_exporter at 100m":               {story{}, always(at100m), "LimitTooLow info 300m", "", []string{"LimitTooLow"}, true},
-		"node_exporter at 100m without rules": {story{noRules: true}, always(at100m), "LimitTooLow info 300m", "", nil, true},
-		"the same load drops datagrams":       {story{}, always(dropping), "LimitTooLow warning 300m", "", []string{"LimitTooLow"}, true},
-		"node_exporter with a strict budget":  {story{budget: "0.001"}, always(at250m), "LimitTooLow warning 450m", "", []string{"LimitTooLow"}, true},
+		"node_exporter at 100m":               {story{}, always(at100m), "LimitTooLow info 300m", "", true, true},
+		"node_exporter at 100m without rules": {story{noRules: true}, always(at100m), "LimitTooLow info 300m", "", false, true},
+		"the same load drops datagrams":       {story{}, always(dropping), "LimitTooLow warning 300m", "", true, true},
+		"node_exporter with a strict budget":  {story{budget: "0.001"}, always(at250m), "LimitTooLow warning 450m", "", true, true},
 
 		"the budget is off":                    {story: story{budget: "off"}, state: always(backlogged(0.2, 1.1))},
 		"within a budget without histograms":   {story: story{budget: "0.05"}, state: always(busy(0.2, 0.5, 0.04))},
-		"above that budget without histograms": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 1%", []string{"LimitTooLow"}, true},
+		"above that budget without histograms": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 1%", true, true},
 
-		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", nil, false},
-		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow warning 1100m", "the running container needs only 500m", []string{"LimitTooLow"}, true},
+		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", false, false},
+		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow warning 1100m", "the running container needs only 500m", true, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := c.story
 			s.end, s.quiet = 40*minute, [2]time.Duration{20 * minute, 38 * minute}
 			s.run("web-0", 0, forever, c.state)
 			l := s.play(t)
-			assert.Equal(t, c.alerts, l[40].alerts)
-			if c.alerts == nil {
-				assert.Empty(t, l.fired())
-			}
+			assert.Equal(t, c.isTooLow, l[40].isTooLow)
+			assert.Equal(t, c.isTooLow, l.wasTooLow())
 			if c.finding == "" {
 				l.holds(t, 0, 40, "")
 				return
@@ -96,7 +94,7 @@ func TestSteadyContainers(t *testing.T) {
 			if !s.noRules {
 				assert.Equal(t, r.SuggestedValue, limit.Format(l[40].recorded))
 			}
-			if c.alerts == nil && !s.noRules {
+			if !c.isTooLow && !s.noRules {
 				for at, m := range l {
 					assert.True(t, m.whisper == nil || m.whisper.Spec.Severity == "info", "minute %d: %s", at, m)
 				}
@@ -113,7 +111,7 @@ func TestRestartsWithinTheStartAreAWarning(t *testing.T) {
 	}
 	l := s.play(t)
 	l.holds(t, 6, 40, "LimitTooLow warning 1100m")
-	assert.Equal(t, []string{"LimitTooLow"}, l[40].alerts)
+	assert.True(t, l[40].isTooLow)
 }
 
 func TestTheWindowIsTheTimeWithData(t *testing.T) {
@@ -168,7 +166,7 @@ func TestANewLimit(t *testing.T) {
 
 				if c.wantFinding == "Resolved" {
 					minutes.holds(t, 22, 50, c.wantFinding)
-					assert.Empty(t, minutes[50].alerts)
+					assert.False(t, minutes[50].isTooLow)
 					return
 				}
 
@@ -197,7 +195,7 @@ func TestAThrottledBootAfterAFix(t *testing.T) {
 	l := s.play(t)
 	assert.Equal(t, v1alpha1.Active, l[19].whisper.Status.Phase)
 	l.holds(t, 22, 60, "Resolved")
-	assert.Empty(t, l[45].alerts)
+	assert.False(t, l[45].isTooLow)
 }
 
 func TestARemovedLimit(t *testing.T) {
@@ -236,7 +234,7 @@ func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
 				assert.Equal(t, new(40.0), l[40].whisper.Spec.Evidence.ThrottlePercentage)
 				assert.Empty(t, l[40].whisper.Status.Changes)
 				for at := 22; at <= 40; at++ {
-					require.Equal(t, []string{"LimitTooLow"}, l[at].alerts, "minute %d", at)
+					require.True(t, l[at].isTooLow, "minute %d", at)
 				}
 			})
 		}
@@ -312,7 +310,7 @@ func TestADayAtTheLimitShowsTheNeed(t *testing.T) {
 			assert.InDelta(t, 1.1, l[proved-6].recorded, 1e-9)
 			assert.InDelta(t, 0.3, l[proved+6].recorded, 1e-9)
 			l.holds(t, proved+9, proved+120, "Resolved") // A day is too short to recommend a lower limit.
-			assert.Empty(t, l[proved+120].alerts)
+			assert.False(t, l[proved+120].isTooLow)
 		})
 	}
 }

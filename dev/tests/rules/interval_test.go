@@ -32,7 +32,7 @@ func TestAlertsAreTheSameWithScrapesEvery30Seconds(t *testing.T) {
 	recording, err := play.Read("../../../dashboards/testdata/incident/*.promql")
 	require.NoError(t, err)
 	recording = recording.Extended(40 * time.Minute)
-	files, err := filepath.Glob("../../../rules/" + rules.ByWorkload)
+	files, err := filepath.Glob("../../../rules/" + rules.Pattern)
 	require.NoError(t, err)
 
 	firstMinutes := func(r play.Recording) map[string]float64 {

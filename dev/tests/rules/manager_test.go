@@ -27,24 +27,9 @@ import (
 // that fire at the end, keyed by alert name and severity.
 func replay(t *testing.T, load string, step, end time.Duration) map[string]*promrules.Alert {
 	t.Helper()
-	return replayBy(t, load, step, end, func(alert *promrules.Alert) string {
+	return replayFiles(t, load, step, end, func(alert *promrules.Alert) string {
 		return alert.Labels.Get("alertname") + "/" + alert.Labels.Get("severity")
-	})
-}
-
-// replayEach is like replay, but keys each alert by its name and its window, if the alert has a
-// window.
-func replayEach(t *testing.T, load string, step, end time.Duration) map[string]*promrules.Alert {
-	t.Helper()
-	return replayBy(t, load, step, end, func(alert *promrules.Alert) string {
-		return strings.TrimSuffix(alert.Labels.Get("alertname")+"/"+alert.Labels.Get("window"), "/")
-	})
-}
-
-func replayBy(t *testing.T, load string, step, end time.Duration, by func(*promrules.Alert) string) map[string]*promrules.Alert {
-	t.Helper()
-	return replayFiles(t, load, step, end, by,
-		"kernel-gossip-cpu.rules.yml", "kernel-gossip-memory.rules.yml", "kernel-gossip-network.rules.yml", "kernel-gossip-security.rules.yml", "kernel-gossip-exporter.rules.yml")
+	}, "kernel-gossip-cpu.rules.yml", "kernel-gossip-memory.rules.yml", "kernel-gossip-alerts.rules.yml")
 }
 
 // replayFiles evaluates each group at the group's own interval. A group that has no interval is
@@ -115,7 +100,7 @@ func replayQuerying(t *testing.T, load string, step, end time.Duration, by func(
 		groups[" "+name] = group // The space sorts this group first, because the other files read the series that it records.
 	}
 	for at := time.Unix(0, 0); !at.After(time.Unix(0, 0).Add(end)); at = at.Add(step) {
-		for _, name := range slices.Sorted(maps.Keys(groups)) { // In this order, the recording groups come first.
+		for _, name := range slices.Sorted(maps.Keys(groups)) {
 			group := groups[name]
 			if at.Sub(time.Unix(0, 0))%group.Interval() != 0 {
 				continue
@@ -145,9 +130,9 @@ const hidden = `load 30s
 func TestLyingMetricsFireWithTheirEvidence(t *testing.T) {
 	firing := replay(t, hidden, 30*time.Second, 20*time.Minute)
 
-	require.Contains(t, firing, "KernelGossipMetricsLie/warning")
-	alert := firing["KernelGossipMetricsLie/warning"]
-	assert.Equal(t, labels.FromStrings("alertname", "KernelGossipMetricsLie", "severity", "warning",
+	require.Contains(t, firing, "KernelGossipMetricsLie/info")
+	alert := firing["KernelGossipMetricsLie/info"]
+	assert.Equal(t, labels.FromStrings("alertname", "KernelGossipMetricsLie", "severity", "info",
 		"namespace", "shop", "pod", "checkout-1", "container", "app", "instance", "node-1"), alert.Labels)
 	for name, want := range map[string]string{
 		"signal_type":             "cpu_throttle",
@@ -158,10 +143,7 @@ func TestLyingMetricsFireWithTheirEvidence(t *testing.T) {
 	} {
 		assert.Equal(t, want, alert.Annotations.Get(name), name)
 	}
-	assert.Contains(t, firing, "KernelGossipCPUThrottled/info")
-	assert.Contains(t, firing, "KernelGossipMetricsLieBurn/critical")
-	assert.NotContains(t, firing, "KernelGossipCPUStarved/warning")
-	assert.NotContains(t, firing, "KernelGossipExporterAbsent/warning")
+	assert.Len(t, firing, 1)
 }
 
 func TestBudgetOffSilencesThrottlingAlerts(t *testing.T) {
@@ -177,7 +159,9 @@ func TestRunqueueWaitByNativeHistogramAndByClassicSum(t *testing.T) {
 	const (
 		base = `load 30s
   kernel_gossip_exporter_build_info 1x60
+  kernel_gossip_container_info{pod="p",workload="web",workload_kind="Deployment"} 1x60
   kernel_gossip_cpu_usage_seconds_total{pod="p"} 0+6x60
+  kernel_gossip_cpu_wait_by_seconds_total{pod="p"} 0+9x60
 `
 		native  = `  kernel_gossip_cpu_runqueue_wait_seconds{pod="p"} {{schema:0 count:0 sum:0 buckets:[0]}}+{{schema:0 count:90 sum:9 buckets:[90]}}x60` + "\n"
 		classic = `  kernel_gossip_cpu_runqueue_wait_seconds_sum{pod="p"} 0+9x60` + "\n"
@@ -186,9 +170,9 @@ func TestRunqueueWaitByNativeHistogramAndByClassicSum(t *testing.T) {
 		"native": base + native, "classic": base + classic, "both": base + native + classic,
 	} {
 		t.Run(name, func(t *testing.T) {
-			firing := replay(t, load, 30*time.Second, 20*time.Minute)
-			require.Contains(t, firing, "KernelGossipCPUStarved/warning")
-			assert.Equal(t, "60", firing["KernelGossipCPUStarved/warning"].Annotations.Get("runqueue_wait_percent"))
+			firing := replay(t, load, 30*time.Second, 25*time.Minute)
+			require.Contains(t, firing, "KernelGossipWaitingForCPU/warning")
+			assert.Contains(t, firing["KernelGossipWaitingForCPU/warning"].Annotations.Get("description"), "up to 60% of the time")
 		})
 	}
 	t.Run("neither", func(t *testing.T) {
@@ -223,8 +207,21 @@ func TestHealthyAndTinyContainersStayQuiet(t *testing.T) {
 func TestCounterResetIsNotThrottling(t *testing.T) {
 	firing := replay(t, `load 30s
   kernel_gossip_exporter_build_info 1x60
+  kernel_gossip_cpu_limit_cores{pod="p"} 1x60
+  kernel_gossip_cpu_reported_cores{pod="p"} 0.1x60
   kernel_gossip_cpu_periods_total{pod="p"} 900000+300x20 0+300x40
   kernel_gossip_cpu_throttled_periods_total{pod="p"} 800000+30x20 0+30x40
 `, 30*time.Second, 25*time.Minute)
 	assert.Empty(t, firing)
+}
+
+// A text scrape has a sum of the stalls, and a protobuf scrape has a native histogram.
+func TestMemoryStallsByNativeHistogram(t *testing.T) {
+	firing := replay(t, `load 30s
+  kernel_gossip_container_info{pod="p",workload="web",workload_kind="Deployment"} 1x60
+  kernel_gossip_memory_reclaim_stall_seconds{pod="p",kind="memcg"} {{schema:0 count:0 sum:0 buckets:[0]}}+{{schema:0 count:15 sum:10.2 buckets:[15]}}x60
+`, 30*time.Second, 20*time.Minute)
+
+	require.Contains(t, firing, "KernelGossipShortOfMemory/warning")
+	assert.Contains(t, firing["KernelGossipShortOfMemory/warning"].Annotations.Get("description"), "up to 34% of the time")
 }

@@ -26,19 +26,19 @@ func readExample(t *testing.T, page, heading, language string) string {
 	return blocks[0]
 }
 
-func recommendedFiles(t *testing.T) []string {
+func rulePaths(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	files, err := filepath.Glob("../../../rules/*.rules.yml")
 	require.NoError(t, err)
 
 	return files
 }
 
-// playRecommendedRules evaluates the set "workload", with one call of expose per minute.
-func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulation), ownFiles ...string) *simulation {
+// playRules evaluates the rules, with one call of expose per minute.
+func playRules(t *testing.T, end time.Duration, expose func(*simulation), ownFiles ...string) *simulation {
 	t.Helper()
 	const stalenessMarkers = true
-	s := newSimulation(t, append(recommendedFiles(t), ownFiles...), stalenessMarkers)
+	s := newSimulation(t, append(rulePaths(t), ownFiles...), stalenessMarkers)
 	for now := time.Duration(0); now <= end; now += minute {
 		s.set("exporter_build_info", 1)
 		expose(s)
@@ -50,7 +50,7 @@ func playRecommendedRules(t *testing.T, end time.Duration, expose func(*simulati
 
 func TestReadmeQueryAndAlert(t *testing.T) {
 	const heading, end = "Who is harmed?", 25 * minute
-	s := playRecommendedRules(t, end, func(s *simulation) {
+	s := playRules(t, end, func(s *simulation) {
 		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
 		s.scrape(replica{kind: "Deployment", workload: "calm", pod: "calm-0", serves: true}, minute)
 	})

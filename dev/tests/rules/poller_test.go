@@ -22,6 +22,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -154,7 +155,7 @@ func (s *story) load() string {
 type moment struct {
 	whisper  *v1alpha1.WorkloadWhisper // nil if there is no finding
 	recorded float64                   // the recommended limit on dashboards and in alerts
-	alerts   []string                  // the firing alerts, without their common prefix
+	isTooLow bool                      // the condition of KernelGossipCPULimitLow holds
 	queries  int
 }
 
@@ -189,13 +190,9 @@ func (l timeline) holds(t *testing.T, from, to int, want string) {
 	}
 }
 
-// fired returns the alerts that fired at any time.
-func (l timeline) fired() (names []string) {
-	for _, m := range l {
-		names = append(names, m.alerts...)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+// wasTooLow reports whether the rules found the limit too low at any time.
+func (l timeline) wasTooLow() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(l)), func(m moment) bool { return m.isTooLow })
 }
 
 func (s *story) play(t *testing.T) timeline {
@@ -224,21 +221,16 @@ func (s *story) play(t *testing.T) timeline {
 	if s.noRules {
 		files = nil
 	}
-	all, firing := timeline{}, map[string]bool{}
-	notified := func(a *promrules.Alert) string {
-		name := strings.TrimPrefix(a.Labels.Get("alertname"), "KernelGossipWorkload")
-		if firing[name] = true; a.State != promrules.StateFiring || a.Labels.Get("severity") == "none" {
-			delete(firing, name)
-		}
-		return name
-	}
-	replayQuerying(t, s.load(), cmp.Or(s.poll, time.Minute), s.end, notified, func(at time.Time, q promrules.QueryFunc) {
+	all := timeline{}
+	replayQuerying(t, s.load(), cmp.Or(s.poll, time.Minute), s.end, nil, func(at time.Time, q promrules.QueryFunc) {
 		if elapsed := at.Sub(time.Unix(0, 0)); elapsed > s.quiet[0] && elapsed < s.quiet[1] {
 			return
 		}
 		now, query, queries = at, q, 0
 		poller.Poll(t.Context())
-		m := moment{queries: queries, alerts: slices.Sorted(maps.Keys(firing))}
+		tooLow, err := q(t.Context(), limit.RaiseRecordsPromQL(), at)
+		require.NoError(t, err)
+		m := moment{queries: queries, isTooLow: len(tooLow) > 0}
 		if len(stored.all) > 0 {
 			m.whisper = stored.all[0]
 		}

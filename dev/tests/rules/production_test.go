@@ -3,11 +3,14 @@ package rules_test
 import (
 	"fmt"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/model/textparse"
 	"github.com/prometheus/prometheus/promql"
 	promrules "github.com/prometheus/prometheus/rules"
@@ -19,11 +22,38 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/rules"
 )
 
-// playByWorkload evaluates the set "workload". It returns the number of stored series of each pod, and
-// the last values of all recorded series and alerts.
-func playByWorkload(t *testing.T, profile string) (series map[string]int, results []string) {
+// profileEnd is just after the first evaluation of the hourly rules.
+const profileEnd = 66 * minute
+
+// scrapeProfile passes the exporter's metrics through Prometheus's parser once a minute. It returns
+// the series as lines of a "load" command.
+func scrapeProfile(t *testing.T, profile string, options textparse.ParserOptions) string {
 	t.Helper()
-	files, err := fs.Glob(rules.Files(), rules.ByWorkload)
+	values := map[string]string{}
+	for age := minute; age <= profileEnd+minute; age += minute {
+		samples, err := modeled.Scrape(profile, options, age,
+			modeled.Healthy("healthy", age), modeled.Starved("starved", age), modeled.ThrottledServer("throttled", age))
+		require.NoError(t, err)
+		for _, s := range samples {
+			value := fmt.Sprint(s.F)
+			if s.H != nil {
+				value = s.H.TestExpression()
+			}
+			values[labels.NewBuilder(s.Metric).Set("instance", "node-1").Labels().String()] += " " + value
+		}
+	}
+	var load strings.Builder
+	for _, series := range slices.Sorted(maps.Keys(values)) {
+		fmt.Fprintf(&load, "  %s%s\n", series, values[series])
+	}
+	return load.String()
+}
+
+// playProfile evaluates the rules. It returns the number of stored series of each pod, and
+// the last values of all recorded series and alerts.
+func playProfile(t *testing.T, profile string) (series map[string]int, results []string) {
+	t.Helper()
+	files, err := fs.Glob(rules.Files(), rules.Pattern)
 	require.NoError(t, err)
 	series = map[string]int{}
 	options := textparse.ParserOptions{IgnoreNativeHistograms: true} // Classic histograms have more series.
@@ -50,13 +80,25 @@ func playByWorkload(t *testing.T, profile string) (series map[string]int, result
 
 func TestProductionProfileGivesTheSameAlertsFromFewerSeries(t *testing.T) {
 	t.Parallel()
-	_, want := playByWorkload(t, "full")
-	series, got := playByWorkload(t, "production")
+	_, want := playProfile(t, "full")
+	series, got := playProfile(t, "production")
 	assert.Equal(t, want, got)
 	for _, pod := range []string{"healthy", "starved"} {
 		assert.Positive(t, series[pod], pod)
 		assert.LessOrEqual(t, series[pod], 71, pod)
 	}
+}
+
+func TestLeanProfileGivesTheSameCPUFindings(t *testing.T) {
+	t.Parallel()
+	findings := func(profile string) timeline {
+		load := scrapeProfile(t, profile, textparse.ParserOptions{KeepClassicOnClassicAndNativeHistograms: true})
+		return (&story{scrape: minute, poll: 3 * minute, end: profileEnd, quiet: [2]time.Duration{12 * minute, 60 * minute}, more: load}).play(t)
+	}
+
+	want := findings("full")
+	require.NotNil(t, want[66].whisper)
+	assert.Equal(t, want, findings("lean"))
 }
 
 func TestOnceThrottledServerHasNoMoreSeries(t *testing.T) {
@@ -70,7 +112,7 @@ func TestOnceThrottledServerHasNoMoreSeries(t *testing.T) {
 
 // The modeled containers lack some metrics, such as those of errors, so this test reads the rules.
 func TestProductionProfileKeepsWhatTheRulesRead(t *testing.T) {
-	for name, text := range byWorkloadFiles(t) {
+	for name, text := range ruleFiles(t) {
 		if name == rules.NativeHistograms {
 			continue // Its records only replace the classic series of histograms.
 		}

@@ -70,7 +70,7 @@ func TestAnIdleFormerLeaderIsNeitherAffectedNorWorst(t *testing.T) {
 
 // Three workloads are delayed in minutes 1 to 20. One of them then gets a higher limit, and one a lower limit.
 func TestThePluginReadsPastHarm(t *testing.T) {
-	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	files, err := filepath.Glob("../../../rules/*.rules.yml")
 	require.NoError(t, err)
 	const stalenessMarkers = true
 	s := newSimulation(t, files, stalenessMarkers)

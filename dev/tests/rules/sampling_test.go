@@ -23,7 +23,6 @@ type lumpyServer struct {
 	perSecond, slowShare float64
 	isGRPC               bool
 	gapSeconds           int
-	decides              bool // the exporter reports whether the container is a server
 
 	scrapes  []event.RecordedRequests
 	isServer bool
@@ -72,12 +71,13 @@ func (l *lumpyServer) expose(s *simulation, served event.RecordedRequests) {
 	r := replica{pod: l.name}
 	s.set("container_info", 1, r.labels("workload", l.name, "workload_kind", "Deployment")...)
 	s.set("cpu_throttle_delay_lower_bound_seconds", 0.08, r.labels()...)
+	if l.isServer {
+		s.set("requests_harmful_delay_seconds", 0.08, r.labels("workload", l.name, "workload_kind", "Deployment", "evidence", "work_delayed")...)
+	}
 	s.set("requests_health_checks_per_second", 0.2, r.labels()...)
 	s.increase("requests_gap_seconds_total", lumpyScrapeSeconds-served.TracedSeconds, r.labels()...)
 	s.increase("requests_skipped_total", float64(served.Skipped), r.labels()...)
-	if l.decides {
-		s.set("requests_is_server", map[bool]float64{true: 1}[l.isServer], r.labels()...)
-	}
+	s.set("requests_is_server", map[bool]float64{true: 1}[l.isServer], r.labels()...)
 	if l.isGRPC {
 		return
 	}
@@ -129,41 +129,31 @@ func TestSamplingChangesNoWarning(t *testing.T) {
 	const dir = "../../../rules/"
 	cases := []struct {
 		server lumpyServer
-		// The warning may be this many minutes later than the busy server's, with and without the exporter's decision.
-		later, laterByRates int
+		// The warning may be this many minutes later than the busy server's.
+		later int
 	}{
-		{lumpyServer{name: "small", perSecond: 3, slowShare: 0.1}, 2, 4},
-		{lumpyServer{name: "grpc", perSecond: 1, isGRPC: true}, 2, 4},
-		{lumpyServer{name: "api", perSecond: 0.7, slowShare: 1}, 4, 8},
+		{lumpyServer{name: "small", perSecond: 3, slowShare: 0.1}, 2},
+		{lumpyServer{name: "grpc", perSecond: 1, isGRPC: true}, 2},
+		{lumpyServer{name: "api", perSecond: 0.7, slowShare: 1}, 4},
 		{server: lumpyServer{name: "checks"}},
 		{server: lumpyServer{name: "grpc-checks", isGRPC: true}},
 	}
 
-	for set, files := range map[string][]string{
-		"workload": {dir + "by-workload/kernel-gossip-requests.rules.yml", dir + "by-workload/kernel-gossip-alerts.rules.yml"},
-		"classic":  {dir + "kernel-gossip-requests.rules.yml"},
-	} {
-		t.Run(set, func(t *testing.T) {
-			servers := []*lumpyServer{{name: "busy", perSecond: 6000, slowShare: 0.1, gapSeconds: 47, decides: true}}
-			latest := map[string]int{}
-			for _, c := range cases {
-				for _, gap := range []int{0, 30, 47} {
-					for i, later := range []int{c.later, c.laterByRates} {
-						l := c.server
-						l.name = fmt.Sprint(l.name, "-", gap, "-", i)
-						l.gapSeconds = gap
-						l.decides = i == 0
-						servers = append(servers, &l)
-						latest[l.name] = later
-					}
-				}
-			}
+	servers := []*lumpyServer{{name: "busy", perSecond: 6000, slowShare: 0.1, gapSeconds: 47}}
+	latest := map[string]int{}
+	for _, c := range cases {
+		for _, gap := range []int{0, 30, 47} {
+			l := c.server
+			l.name = fmt.Sprint(l.name, "-", gap)
+			l.gapSeconds = gap
+			servers = append(servers, &l)
+			latest[l.name] = c.later
+		}
+	}
 
-			firedAt := playLumpy(t, files, servers)
-			for _, l := range servers {
-				assert.Equal(t, l.perSecond > 0, firedAt[l.name] > 0, l.name)
-				assert.LessOrEqual(t, firedAt[l.name], firedAt["busy"]+latest[l.name], l.name)
-			}
-		})
+	firedAt := playLumpy(t, []string{dir + "kernel-gossip-requests.rules.yml", dir + "kernel-gossip-alerts.rules.yml"}, servers)
+	for _, l := range servers {
+		assert.Equal(t, l.perSecond > 0, firedAt[l.name] > 0, l.name)
+		assert.LessOrEqual(t, firedAt[l.name], firedAt["busy"]+latest[l.name], l.name)
 	}
 }

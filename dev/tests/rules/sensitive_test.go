@@ -58,7 +58,7 @@ func TestOnlyAnnotatedWorkloadsGetAnAlertWithoutAServer(t *testing.T) {
 		"ample":            {nil, ""},
 	}
 
-	got := playRecommendedRules(t, 20*minute, func(s *simulation) {
+	got := playRules(t, 20*minute, func(s *simulation) {
 		for name, load := range loads {
 			annotated := replica{kind: "Deployment", workload: name, pod: name + "-busy"}
 			s.annotate(annotated, 1)
@@ -78,7 +78,7 @@ func TestOnlyAnnotatedWorkloadsGetAnAlertWithoutAServer(t *testing.T) {
 func TestWhoInheritsTheAnnotationOfANamespace(t *testing.T) {
 	kinds := map[string]string{"inherits": "Deployment", "bare": "Pod", "backup": "Job", "opted-out": "Deployment", "off": "Deployment"}
 
-	got := playRecommendedRules(t, 20*minute, func(s *simulation) {
+	got := playRules(t, 20*minute, func(s *simulation) {
 		s.set("operator_namespace_latency_sensitive", 1, "namespace", "shop")
 		s.set("operator_workload_throttle_budget", 1, "namespace", "shop", "workload", "off", "workload_kind", "Deployment", "budget", "off")
 		s.annotate(replica{kind: "Deployment", workload: "opted-out"}, 0)
@@ -115,7 +115,7 @@ func TestOnlyNamedContainersAreHarmed(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := playRecommendedRules(t, end, func(s *simulation) {
+			s := playRules(t, end, func(s *simulation) {
 				c.annotateNamespace(s)
 				for workload, v := range map[string]float64{"all": 1, "none": 0, "fixed": 0, "waiting": 0, "sidecar": 0} {
 					setWhole(s, "workload", v, "workload", workload, "workload_kind", "Deployment")
@@ -147,7 +147,7 @@ func TestOnlyNamedContainersAreHarmed(t *testing.T) {
 }
 
 func TestANameCoversThePodLevelLimit(t *testing.T) {
-	got := playRecommendedRules(t, 20*minute, func(s *simulation) {
+	got := playRules(t, 20*minute, func(s *simulation) {
 		for workload, name := range map[string]string{"named": "app", "mistaken": "db"} {
 			s.nameContainer(workload, name)
 			s.scrapeWith(replica{kind: "Deployment", workload: workload, pod: workload}, gauges{"cpu_limit_inherited": 1})
@@ -167,7 +167,7 @@ func TestTheAlertOfAnAnnotatedWorkloadEndsLikeAServers(t *testing.T) {
 
 	for _, stalenessMarkers := range []bool{true, false} {
 		t.Run(fmt.Sprint("staleness markers ", stalenessMarkers), func(t *testing.T) {
-			s := newSimulation(t, recommendedFiles(t), stalenessMarkers)
+			s := newSimulation(t, rulePaths(t), stalenessMarkers)
 			first, last := map[string]time.Duration{}, map[string]time.Duration{}
 
 			for now := time.Duration(0); now <= 70*minute; now += minute {
@@ -215,7 +215,7 @@ func TestTheAlertStatesTheTypicalDelay(t *testing.T) {
 		"the delay has never shrunk": {time.Hour, requestsDelayed, "delayed by about 1.3s"},
 	} {
 		var now time.Duration
-		got := playRecommendedRules(t, 18*minute, func(s *simulation) {
+		got := playRules(t, 18*minute, func(s *simulation) {
 			r := replica{kind: "Deployment", workload: "java", pod: "java", serves: true, harms: []modeledHarm{requestsDelayed}}
 			s.scrape(r, minute)
 

@@ -117,7 +117,7 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		{machine: "web2", path: "/system.slice/web.service", serves: true},
 	}
 	relabelings := readGuidesRelabelings(t)
-	s := playRecommendedRules(t, 25*minute, func(s *simulation) {
+	s := playRules(t, 25*minute, func(s *simulation) {
 		for _, c := range cgroups {
 			s.scrapeCgroup(c, relabelings)
 		}
@@ -175,7 +175,7 @@ func TestDockerContainerWithTheWholeMachine(t *testing.T) {
 		gauges: map[string]float64{"cpu_limit_cores": 2, "cpu_recommended_limit_cores": 4.2},
 	}
 	relabelings := readGuidesRelabelings(t)
-	s := playRecommendedRules(t, 25*minute, func(s *simulation) { s.scrapeCgroup(container, relabelings) })
+	s := playRules(t, 25*minute, func(s *simulation) { s.scrapeCgroup(container, relabelings) })
 
 	require.Len(t, s.listFiring(), 1)
 	description := s.listFiring()[0].Annotations.Get("description")
@@ -188,7 +188,7 @@ func TestGuidesRuleGivesAConsumerTheWarning(t *testing.T) {
 	relabelings := readGuidesRelabelings(t)
 	queued := map[string]float64{"cpu_throttle_queue_seconds": 0.5}
 
-	s := playRecommendedRules(t, 25*minute, func(s *simulation) {
+	s := playRules(t, 25*minute, func(s *simulation) {
 		for _, path := range []string{"/system.slice/consumer.service", "/system.slice/backup.service"} {
 			s.scrapeCgroup(hostCgroup{machine: "web1", path: path, gauges: queued}, relabelings)
 		}

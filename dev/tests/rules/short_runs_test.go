@@ -19,7 +19,7 @@ func TestAReplacedYoungPodFiresNoAlert(t *testing.T) {
 	s := &story{end: 40 * minute}
 	s.run("web-0", 0, forever, until(5*minute, starting, started))
 	s.run("web-1", 10*minute, 14*minute, always(starting))
-	require.Empty(t, s.play(t).fired())
+	require.False(t, s.play(t).wasTooLow())
 }
 
 // The rules are evaluated every three minutes, so a CronJob with the same interval may run at every
@@ -34,7 +34,7 @@ func TestCronJobWithTheIntervalOfTheRules(t *testing.T) {
 				s.run(fmt.Sprint("web-", start.Seconds()), start, start+55*time.Second, until(40*time.Second, running, ended))
 			}
 			l := s.play(t)
-			require.Equal(t, []string{"LimitUntold"}, l.fired())
+			require.True(t, l[30].isTooLow)
 			l.holds(t, 10, 30, "LimitUntold info 1100m")
 		})
 	}

@@ -23,7 +23,7 @@ func TestThePluginOmitsAStartThatHasNewerEvidence(t *testing.T) {
 		"later-peak":      {harmedFrom: 20 * minute, staysThrottled: true, wantsPastSeconds: true},
 	}
 
-	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	files, err := filepath.Glob("../../../rules/*.rules.yml")
 	require.NoError(t, err)
 	const stalenessMarkers = true
 	s := newSimulation(t, files, stalenessMarkers)

@@ -27,7 +27,7 @@ const (
 	latestEnd   = 35 // after the last harm
 )
 
-// warning is an alert of the set "workload", as the chart's values configure it.
+// warning is an alert, as the chart's values configure it.
 type warning struct {
 	name     string
 	harms    []modeledHarm
@@ -179,7 +179,7 @@ func exposeHealthyChurn(s *simulation, now, interval, nodeLife time.Duration) {
 	}
 }
 
-// renderRules returns the chart's rule files of the set "workload".
+// renderRules returns the chart's rule files.
 func renderRules(t *testing.T, settings []string) []string {
 	t.Helper()
 	tools, err := program.BuildServers(t.Context(), os.Stderr, "helm")
@@ -273,7 +273,7 @@ func TestWarningsFollowTheHarm(t *testing.T) {
 
 // The first problem ends in minute 40, and its warning half an hour later. The second problem begins in minute 76.
 func TestAnEndedWarningNeedsNewMinutes(t *testing.T) {
-	files, err := filepath.Glob("../../../rules/by-workload/*.rules.yml")
+	files, err := filepath.Glob("../../../rules/*.rules.yml")
 	require.NoError(t, err)
 	const stalenessMarkers = true
 	s := newSimulation(t, files, stalenessMarkers)

@@ -9,9 +9,6 @@ import (
 	promrules "github.com/prometheus/prometheus/rules"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // The rules sum the native histograms of two replicas. In that sum, 1% of the periods need more
@@ -40,19 +37,14 @@ func TestWorkloadLimitByNativeHistograms(t *testing.T) {
 `
 	// Groups are evaluated in no defined order, so evaluate once more after the hourly rules have
 	// last run.
-	firing := replayFiles(t, load, 5*time.Minute, 2*time.Hour+15*time.Minute, func(alert *promrules.Alert) string {
-		return alert.Labels.Get("alertname")
-	}, "kernel-gossip-workload.rules.yml")
-
-	require.Len(t, firing, 1)
-	require.Contains(t, firing, workload.AlertTooLow)
-	alert := firing[workload.AlertTooLow]
-	report, ours, err := workload.Decode(alert.Labels.Map(), alert.Annotations.Map(), true, time.Now())
-	require.NoError(t, err)
-	assert.True(t, ours)
-	assert.Equal(t, []string{"shop", "Deployment", "web", "app"}, []string{report.Namespace, report.Kind, report.Name, report.Container})
-
-	assert.Equal(t, v1alpha1.WorkloadEvidence{ThrottlePercentage: new(2.0), PeriodSeconds: new(3600.0), NeededCPULimitCores: new(2.1)}, report.Evidence)
+	const end = 2*time.Hour + 15*time.Minute
+	replayWith(t, load, 5*time.Minute, end, nil, func(at time.Duration, query func(string) promql.Vector) {
+		if at == end {
+			found := query(`workload:kernel_gossip_cpu_limit_advice_cores:max{change="raise"}`)
+			require.Len(t, found, 1)
+			assert.InDelta(t, 2.1, found[0].F, 1e-9)
+		}
+	}, workloadRules)
 }
 
 // Thirty replicas with different loads get one limit, which is the highest that any replica needs.

@@ -78,7 +78,7 @@ func testRunbooks(t *testing.T, e *env) {
 	}
 	note(t, "ran %d commands from %d runbooks", len(ran), len(pages))
 	set := strings.NewReplacer("NAMESPACE", e.Namespace, "NAME", d.Name, "CONTAINER", "app")
-	text := string(must(os.ReadFile(filepath.Join(root, "rules/runbooks/KernelGossipCPUThrottled.md")))(t))
+	text := string(must(os.ReadFile(filepath.Join(root, "rules/runbooks/KernelGossipMetricsLie.md")))(t))
 	line := set.Replace(regexp.MustCompile("`(kubectl gossip show [^`]+)`").FindStringSubmatch(text)[1])
 	e.asked(t, line, func(t T) { require.Contains(t, must(e.Shell(ctx, root, line))(t), "CPU limit of container app") })
 	note(t, "%s", line)

@@ -93,9 +93,9 @@ func alertmanagerConfig(t T) string {
 }
 
 // plainPrometheus runs a Prometheus without the Prometheus Operator. It uses the configuration in
-// deploy/prometheus, and the unchanged files of the alert set by workload, as docs/install.md says.
+// deploy/prometheus, and the unchanged files of the rules, as docs/install.md says.
 func (e *env) plainPrometheus(t *testing.T) promv1.API {
-	rules := fmt.Sprintf("global: {evaluation_interval: 5s}\nrule_files: [%q]\n", filepath.Join(root, "rules", "by-workload", "*.rules.yml"))
+	rules := fmt.Sprintf("global: {evaluation_interval: 5s}\nrule_files: [%q]\n", filepath.Join(root, "rules", "*.rules.yml"))
 	config := must(e.WriteFile("plain/prometheus.yml", rules+read(t, "deploy/prometheus/scrape.yml")))(t)
 	server, api, err := e.StartPrometheus(ctx, "prometheus-plain", config, "9091")
 	t.Cleanup(func() { assert.NoError(t, server.Kill()) })

@@ -35,7 +35,7 @@ func TestLimitForDockerIsCapped(t *testing.T) {
 		text += "  kernel_gossip_cpu_recommended_limit_cores" + labels + " 2.1x20\n"
 	}
 
-	files, err := filepath.Glob(filepath.Join(root, "rules", rules.ByWorkload))
+	files, err := filepath.Glob(filepath.Join(root, "rules", rules.Pattern))
 	require.NoError(t, err)
 	recording := parse(t, text)
 	vm, _ := inVictoriaMetrics(t, recording, time.Minute, read(t, files...))

@@ -22,7 +22,7 @@ type Observation struct {
 	// Source is Prometheus for the operator's queries, Alert for an alert that was sent to the
 	// operator, and Pods for the findings of the workload's pods.
 	Source Observer `json:"source"`
-	// Alert is the name of the alert, if it belongs to the set "workload" or is KernelGossipRequestsThrottled.
+	// Alert is the name of the alert, if known.
 	//
 	// +kubebuilder:validation:MaxLength=253
 	Alert string `json:"alert,omitempty"`

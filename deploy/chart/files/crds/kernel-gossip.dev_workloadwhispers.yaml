@@ -1302,8 +1302,7 @@ spec:
                     as one source last reported it.
                   properties:
                     alert:
-                      description: Alert is the name of the alert, if it belongs to
-                        the set "workload" or is KernelGossipRequestsThrottled.
+                      description: Alert is the name of the alert, if known.
                       maxLength: 253
                       type: string
                     confidence:

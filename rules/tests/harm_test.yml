@@ -1,12 +1,12 @@
-# The alert set "workload": when each alert begins and ends, and what it says.
+# When each alert begins and ends, and what it says.
 rule_files:
-  - ../by-workload/*.rules.yml
+  - ../*.rules.yml
 evaluation_interval: 1m
 group_eval_order: [kernel-gossip-cpu, kernel-gossip-cpu-throttled, kernel-gossip-memory, kernel-gossip-network, kernel-gossip-requests, kernel-gossip-security, kernel-gossip-workload, kernel-gossip-harm, kernel-gossip-limit]
 
 tests:
   # The container "log" is healthy. The pod "shared" has a pod-level limit, and the recommendation for its container
-  # is from an older exporter.
+  # is from before that was so.
   - name: throttling alone is info
     interval: 1m
     input_series:
@@ -67,10 +67,10 @@ tests:
       - series: kernel_gossip_exporter_build_info{}
         values: 1x130
     promql_expr_test:
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 60m
         exp_samples: []
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 62m
         exp_samples:
           - {labels: '{alertname="KernelGossipCPULimitLow",workload="web"}', value: 1}
@@ -84,14 +84,14 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
               summary: Deployment shop/web has a CPU limit that is too low.
-              description: 'Container app was throttled in 35% of CPU periods during the last 1h. The cause was its CPU limit of 500m. Set a CPU limit of about 1100m. For details, run: kubectl gossip show deployment/web -n shop'
+              description: 'Container app was throttled in 35% of CPU periods during the last 1h. The cause was its CPU limit of 500m. Metrics show 40% of the limit in use, but the kernel throttled 35% of the periods. Set a CPU limit of about 1100m. For details, run: kubectl gossip show deployment/web -n shop'
               evidence: app/recommended=1.100 app/reported=0.400 app/throttled=0.350
           - exp_labels: {severity: info, namespace: shop, workload: shared, workload_kind: Deployment}
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=shared&var-container=
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
               summary: Deployment shop/shared has a CPU limit that is too low.
-              description: 'The pod was throttled in 35% of CPU periods during the last 1h. The cause was its CPU limit of 500m. Try a CPU limit of about 1100m, and raise it again if the throttling continues. For details, run: kubectl gossip show deployment/shared -n shop'
+              description: 'The pod was throttled in 35% of CPU periods during the last 1h. The cause was its CPU limit of 500m. Metrics show 40% of the limit in use, but the kernel throttled 35% of the periods. Try a CPU limit of about 1100m, and raise it again if the throttling continues. For details, run: kubectl gossip show deployment/shared -n shop'
               evidence: /reported=0.400 /step=1.100 /throttled=0.350
 
   # "web" has four problems, and its delay ends after 70 minutes. "bare" has no owner, and "batch" accepts throttling.
@@ -177,24 +177,24 @@ tests:
       - series: kernel_gossip_exporter_build_info{}
         values: 1x130
     promql_expr_test:
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 14m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 17m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipWaitingForCPU",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="bare"}', value: 1}
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 99m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipWaitingForCPU",workload="web"}', value: 1}
           - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="web"}', value: 1}
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 125m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="web"}', value: 1}
@@ -208,14 +208,14 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/web was harmed by its CPU limit.
-              description: 'Container app was delayed by at least 50ms in the most affected 1% of its requests (work queued for about 2s, including background work). The cause was throttling by its CPU limit of 500m. Set a CPU limit of about 1100m. For details, run: kubectl gossip show deployment/web -n shop'
+              description: 'Container app was delayed by at least 50ms in the most affected 1% of its requests (work queued for about 2s, including background work). The cause was throttling by its CPU limit of 500m. Metrics show 40% of the limit in use, but the kernel throttled 35% of the periods. Set a CPU limit of about 1100m. For details, run: kubectl gossip show deployment/web -n shop'
               evidence: app/queued=1.800 app/recommended=1.100 app/reported=0.400 app/throttled=0.350 app/work_delayed=0.050
           - exp_labels: {severity: warning, namespace: shop, workload: bare, workload_kind: Pod}
             exp_annotations:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Pod&var-workload=bare&var-container=app
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Pod shop/bare was harmed by its CPU limit.
-              description: 'Container app was delayed by at least 50ms in the most affected 1% of its requests. The cause was throttling by its CPU limit of 500m. Set a CPU limit of about 1100m. For details, run: kubectl gossip show pod/bare -n shop'
+              description: 'Container app was delayed by at least 50ms in the most affected 1% of its requests. The cause was throttling by its CPU limit of 500m. Metrics show 40% of the limit in use, but the kernel throttled 35% of the periods. Set a CPU limit of about 1100m. For details, run: kubectl gossip show pod/bare -n shop'
               evidence: app/limit=0.500 app/recommended=1.100 app/reported=0.400 app/reported_cores=0.200 app/throttled_5m=0.350 app/work_delayed=0.050
 
   # "at" stays below both alerts' thresholds.
@@ -251,14 +251,14 @@ tests:
       - series: kernel_gossip_exporter_build_info{}
         values: 1x130
     promql_expr_test:
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 9m
         exp_samples: []
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 14m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="full"}', value: 1}
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 16m
         exp_samples:
           - {labels: '{alertname="KernelGossipDroppingConnections",workload="full"}', value: 1}
@@ -306,14 +306,14 @@ tests:
       - series: kernel_gossip_exporter_build_info{}
         values: 1x130
     promql_expr_test:
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 6m
         exp_samples: []
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 8m
         exp_samples:
           - {labels: '{alertname="KernelGossipShortOfMemory",workload="stalled"}', value: 1}
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="KernelGossipShortOfMemory",workload="stalled"}', value: 1}
@@ -323,7 +323,7 @@ tests:
         eval_time: 85m
         exp_samples:
           - {labels: '{alertname="KernelGossipShortOfMemory",alertstate="firing",severity="warning",namespace="shop",workload="killed",workload_kind="Deployment"}', value: 1}
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 100m
         exp_samples: []
     alert_rule_test:
@@ -400,24 +400,6 @@ tests:
         exp_samples:
           - {labels: '{workload="crowded"}', value: 50}
 
-  # All requests are measured and fast, because TLS handshakes take the delay.
-  - name: with an earlier exporter, the lower bound counts for every server
-    interval: 1m
-    input_series:
-      - series: kernel_gossip_container_info{namespace="shop",pod="proxy-1",container="app",workload="proxy",workload_kind="Deployment"}
-        values: 1x40
-      - series: kernel_gossip_requests_slower_total{namespace="shop",pod="proxy-1",container="app",than="0"}
-        values: 0+6000x40
-      - series: kernel_gossip_cpu_throttle_delay_lower_bound_seconds{namespace="shop",pod="proxy-1",container="app"}
-        values: 0.05x40
-      - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
-        values: 1x40
-    promql_expr_test:
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
-        eval_time: 20m
-        exp_samples:
-          - {labels: '{alertname="KernelGossipCPULimitHarmful",workload="proxy"}', value: 1}
-
   # The run is scraped once.
   - name: an OOM kill before the first scrape
     interval: 1m
@@ -429,7 +411,7 @@ tests:
       - series: kernel_gossip_exporter_build_info{job="exporter",instance="a"}
         values: 1x40
     promql_expr_test:
-      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, workload, reason) (ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"})
         eval_time: 39m
         exp_samples:
           - {labels: '{alertname="KernelGossipShortOfMemory",workload="early"}', value: 1}

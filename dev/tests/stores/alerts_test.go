@@ -117,7 +117,7 @@ func (in incident) restartSeries(cluster string, start time.Time) string {
 	return fmt.Sprintf(`  kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds{cluster=%q,instance="operator",namespace="shop",pod="web-0",container="app"}%s`+"\n", cluster, &text)
 }
 
-// In the set "workload", each incident gives exactly one alert, and the operator still gets its findings.
+// Each incident gives exactly one alert, and the operator still gets its findings.
 func TestOneAlertForEachIncident(t *testing.T) {
 	t.Parallel()
 	const low, harmful = "KernelGossipCPULimitLow info", "KernelGossipCPULimitHarmful warning"
@@ -152,7 +152,7 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		}
 		return text
 	}
-	files, err := filepath.Glob(filepath.Join(root, "rules", rules.ByWorkload))
+	files, err := filepath.Glob(filepath.Join(root, "rules", rules.Pattern))
 	require.NoError(t, err)
 	vm, server := inVictoriaMetrics(t, parse(t, load(time.Now().Add(-(minutes+1)*time.Minute))), time.Minute, read(t, files...))
 	for name, s := range map[string]store{"vmalert": vm, "Prometheus": inPrometheus(t, parse(t, load(time.Unix(0, 0))), time.Minute, files)} {
@@ -199,7 +199,7 @@ func TestReappearingCountersDoNotDelayTheWarning(t *testing.T) {
 	addServer("resumed", false, 0.15)
 	addServer("unharmed", false, 0)
 
-	files, err := filepath.Glob(filepath.Join(root, "rules", rules.ByWorkload))
+	files, err := filepath.Glob(filepath.Join(root, "rules", rules.Pattern))
 	require.NoError(t, err)
 	recording := parse(t, "load 1m\n"+text.String())
 	vm, _ := inVictoriaMetrics(t, recording, time.Minute, read(t, files...))

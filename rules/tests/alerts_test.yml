@@ -1,6 +1,6 @@
-# The cases of the alert set "workload" that need only its file of alerts, which is much quicker to evaluate.
+# The cases that need only the file of alerts, which is much quicker to evaluate.
 rule_files:
-  - ../by-workload/kernel-gossip-alerts.rules.yml
+  - ../kernel-gossip-alerts.rules.yml
 evaluation_interval: 1m
 group_eval_order: [kernel-gossip-harm, kernel-gossip-limit]
 

@@ -1,4 +1,4 @@
-# Generated from rules/by-workload/kernel-gossip-alerts.rules.yml by make generate. Do not edit.
+# Generated from rules/kernel-gossip-alerts.rules.yml by make generate. Do not edit.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -18,6 +18,7 @@ spec:
               container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m > 0.5
                 and on (cluster, namespace, pod, container, instance)
               container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
+                # Throttled threads wait too, so other causes must predominate. If their share is unknown, the throttle ratio decides.
                 unless on (cluster, namespace, pod, container, instance)
               container:kernel_gossip_cpu_wait_by:ratio_rate5m <= 0.5
                 unless on (cluster, namespace, pod, container, instance)
@@ -26,6 +27,7 @@ spec:
                   unless on (cluster, namespace, pod, container, instance)
                 container:kernel_gossip_cpu_wait_by:ratio_rate5m > 0.5
               )
+                # The exporter reports threads that only wait for each other.
                 unless on (cluster, namespace, pod, container, instance)
               last_over_time(kernel_gossip_cpu_wait_harmless{exported_container="",exported_pod=""}[2m])
             )
@@ -61,6 +63,8 @@ spec:
             or
           label_replace(
             container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+              # A container only evicts unused file cache, as a backup does, if it is at its own limit, its working set is not,
+              # and it rereads little. Direct reclaim means that the node is short of memory.
               unless on (cluster, namespace, pod, container, instance)
             (
               max_over_time(kernel_gossip_memory_usage_bytes{exported_container="",exported_pod=""}[5m])
@@ -139,7 +143,7 @@ spec:
     - alert: KernelGossipCPULimitHarmful
       annotations:
         dashboard_url: |-
-          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\") or label_replace(topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_throttled\", \"\", \"\") or label_replace(container:kernel_gossip_cpu_reported:ratio_limit_avg5m{cluster=%[1]q,namespace=%[2]q} and on (pod, container, instance) topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_reported\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
             {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
@@ -160,7 +164,7 @@ spec:
           {{- end -}}
           {{ $limited | urlquery }}
         description: |-
-          {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\") or label_replace(topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_throttled\", \"\", \"\") or label_replace(container:kernel_gossip_cpu_reported:ratio_limit_avg5m{cluster=%[1]q,namespace=%[2]q} and on (pod, container, instance) topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_reported\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
             {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
@@ -181,7 +185,7 @@ spec:
           {{- end -}}
           {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
           {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
-          {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}
+          {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}{{ $hiddenThrottled := 0.0 }}{{ $hiddenReported := 0.0 }}
           {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq .Labels.container $name $limited }}
               {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
@@ -192,6 +196,8 @@ spec:
             {{- end }}
             {{- if eq .Labels.container $limited }}
               {{- if eq $e "limit" }}{{ $limit = .Value }}{{ end }}
+              {{- if eq $e "hidden_throttled" }}{{ $hiddenThrottled = .Value }}{{ end }}
+              {{- if eq $e "hidden_reported" }}{{ $hiddenReported = .Value }}{{ end }}
               {{- if eq $e "lowest_limit" }}{{ $lowestLimit = .Value }}{{ end }}
               {{- if eq $e "recommended" "step" }}{{ $recommended = .Value }}{{ $isStep = eq $e "step" }}{{ end }}
             {{- end }}
@@ -233,6 +239,9 @@ spec:
                 {{- $listed = .Labels.container }}
               {{- end }}
             {{- end }}.
+            {{- /* After a higher limit, the averages mix both limits. */}}
+            {{- if and $hiddenThrottled (not $wasRaised) }} Metrics show {{ $hiddenReported | printf "%.2g" | humanizePercentage }} of the limit in use, but the kernel throttled {{ $hiddenThrottled | printf "%.2g" | humanizePercentage }} of the periods.
+            {{- end }}
             {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
             {{- else if and $isHarmed $wasRaised }} The alert ends 30m after the last harm.
@@ -294,7 +303,7 @@ spec:
     - alert: KernelGossipCPULimitLow
       annotations:
         dashboard_url: |-
-          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\") or label_replace(topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_throttled\", \"\", \"\") or label_replace(container:kernel_gossip_cpu_reported:ratio_limit_avg5m{cluster=%[1]q,namespace=%[2]q} and on (pod, container, instance) topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_reported\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
             {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
@@ -315,7 +324,7 @@ spec:
           {{- end -}}
           {{ $limited | urlquery }}
         description: |-
-          {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+          {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\") or label_replace(topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_throttled\", \"\", \"\") or label_replace(container:kernel_gossip_cpu_reported:ratio_limit_avg5m{cluster=%[1]q,namespace=%[2]q} and on (pod, container, instance) topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_reported\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
           {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
           {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
             {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
@@ -336,7 +345,7 @@ spec:
           {{- end -}}
           {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
           {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
-          {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}
+          {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}{{ $hiddenThrottled := 0.0 }}{{ $hiddenReported := 0.0 }}
           {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq .Labels.container $name $limited }}
               {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
@@ -347,6 +356,8 @@ spec:
             {{- end }}
             {{- if eq .Labels.container $limited }}
               {{- if eq $e "limit" }}{{ $limit = .Value }}{{ end }}
+              {{- if eq $e "hidden_throttled" }}{{ $hiddenThrottled = .Value }}{{ end }}
+              {{- if eq $e "hidden_reported" }}{{ $hiddenReported = .Value }}{{ end }}
               {{- if eq $e "lowest_limit" }}{{ $lowestLimit = .Value }}{{ end }}
               {{- if eq $e "recommended" "step" }}{{ $recommended = .Value }}{{ $isStep = eq $e "step" }}{{ end }}
             {{- end }}
@@ -388,6 +399,9 @@ spec:
                 {{- $listed = .Labels.container }}
               {{- end }}
             {{- end }}.
+            {{- /* After a higher limit, the averages mix both limits. */}}
+            {{- if and $hiddenThrottled (not $wasRaised) }} Metrics show {{ $hiddenReported | printf "%.2g" | humanizePercentage }} of the limit in use, but the kernel throttled {{ $hiddenThrottled | printf "%.2g" | humanizePercentage }} of the periods.
+            {{- end }}
             {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
             {{- else if and $isHarmed $wasRaised }} The alert ends 30m after the last harm.
@@ -591,6 +605,46 @@ spec:
       for: 1m
       labels:
         severity: warning
+  - interval: 1m
+    name: kernel-gossip-hidden
+    rules:
+    - alert: KernelGossipMetricsLie
+      annotations:
+        dashboard_url: /d/kernel-gossip-container?var-cluster={{ .Labels.cluster |
+          urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{
+          .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{
+          .Labels.container | urlquery }}&viewPanel=8
+        description: The reported CPU usage is below 60% of the limit, but the {{
+          if .Labels.container }}container{{ else }}pod{{ end }} was throttled in
+          {{ $value | humanizePercentage }} of the periods in which it ran. The {{
+          if .Labels.container }}container{{ else }}pod{{ end }} works in bursts that
+          are shorter than the window over which usage is averaged. {{- with printf
+          "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f"
+          | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+        limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
+        period_seconds: "300"
+        recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
+        reported_cores: '{{ with printf "container:kernel_gossip_cpu_reported_cores:avg5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}"
+          .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance
+          | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md
+        signal_type: cpu_throttle
+        summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{
+          with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{
+          else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled
+          in {{ $value | humanizePercentage }} of CPU periods despite low CPU usage.'
+        throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
+          }}'
+      expr: container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m
+      for: 10m
+      labels:
+        severity: info
   - interval: 3m
     name: kernel-gossip-limit
     rules:
@@ -746,8 +800,7 @@ spec:
           exporters run, and that Prometheus lists them as targets.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
         summary: No kernel-gossip exporter is scraped.
-      expr: |
-        absent(kernel_gossip_exporter_build_info)
+      expr: absent(kernel_gossip_exporter_build_info)
       for: 10m
       labels:
         severity: warning
@@ -769,6 +822,21 @@ spec:
       for: 15m
       labels:
         severity: warning
+    - alert: KernelGossipContainersNotMeasured
+      annotations:
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&var-instance={{ .Labels.instance | urlquery }}&viewPanel=17
+        description: A BPF map on {{ .Labels.instance }} is full, so the delays of
+          some containers are not measured, and no alert can report them. The runbook
+          shows which flag enlarges the map.
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipContainersNotMeasured.md
+        summary: The kernel-gossip exporter at {{ .Labels.instance }} does not measure
+          all containers.
+      expr: group by (cluster, instance) (rate(kernel_gossip_exporter_events_lost_total{reason="map_full"}[5m])
+        > 0)
+      for: 15m
+      labels:
+        severity: warning
     - alert: KernelGossipCgroupsHidden
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
@@ -779,8 +847,7 @@ spec:
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCgroupsHidden.md
         summary: The kernel-gossip exporter at {{ .Labels.instance }} sees no cgroup
           but its own.
-      expr: |
-        max by (cluster, instance) (kernel_gossip_exporter_cgroups_hidden)
+      expr: max by (cluster, instance) (kernel_gossip_exporter_cgroups_hidden)
       for: 5m
       labels:
         severity: warning
@@ -802,6 +869,32 @@ spec:
           kernel_gossip_cpu_usage_seconds_total{exported_container!=""}
         )
       for: 15m
+      labels:
+        severity: warning
+    - alert: KernelGossipDuplicateSeries
+      annotations:
+        dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
+          }}&viewPanel=1
+        description: 'Two scrape jobs or two replicas of Prometheus collect the same
+          exporter, or two machines have the same name. Usage, gaps and request rates
+          may be doubled. Keep one job, deduplicate the replicas, or rename one machine.
+          {{- with printf "group by (job) (kernel_gossip_exporter_build_info{cluster=%q})"
+          .Labels.cluster | query }} These jobs scrape exporters: {{- range $i, $v
+          := sortByLabel "job" . }}{{ if $i }},{{ end }} {{ .Labels.job }}{{ end }}.{{
+          end }}'
+        runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDuplicateSeries.md
+        summary: The series of a kernel-gossip exporter are stored twice.
+      expr: |
+        group by (cluster) (
+          count by (cluster, instance) (kernel_gossip_exporter_build_info) > 1
+            and
+          count by (cluster, instance) (kernel_gossip_exporter_build_info offset 10m) > 1
+            or
+          count by (cluster, namespace, pod, container, uid, container_id) (kernel_gossip_container_info{namespace!="",exported_container="",exported_pod=""}) > 1
+            and
+          count by (cluster, namespace, pod, container, uid, container_id) (kernel_gossip_container_info{namespace!="",exported_container="",exported_pod=""} offset 10m) > 1
+        )
+      for: 5m
       labels:
         severity: warning
     - alert: KernelGossipScrapeIntervalTooLong
@@ -855,7 +948,7 @@ spec:
       record: instance:kernel_gossip_degraded:bool
     - expr: |
         group by (cluster, instance) (
-          (kernel_gossip_exporter_probe_attached == 0 unless kernel_gossip_exporter_probe_unsupported == 1)
+          kernel_gossip_exporter_probe_attached == 0 unless kernel_gossip_exporter_probe_unsupported == 1
         )
       labels:
         reason: ProbeNotAttached
@@ -890,13 +983,11 @@ spec:
       record: instance:kernel_gossip_degraded:bool
     - expr: |
         group by (cluster, instance) (
-          (
-            sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
-              unless on (cluster, job, instance)
-            sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
-              and on (cluster, job, instance)
-            kernel_gossip_exporter_build_info
-          )
+          sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
+            unless on (cluster, job, instance)
+          sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
+            and on (cluster, job, instance)
+          kernel_gossip_exporter_build_info
         )
       labels:
         reason: ReportedUsageMissing

@@ -1,9 +1,7 @@
 # Generated from rules/alerts.rules.tmpl by make generate. Do not edit.
 #
-# The alert set "workload". Load the files of this directory instead of the files one level up.
-#
 # Each problem of a workload has one alert. The alert identifies only the workload, so that replicas, containers and
-# rollouts add no alerts.
+# rollouts add no alerts. Only KernelGossipMetricsLie, which shows no harm, is about a container.
 #
 # Two records have a sample for each minute with harm. An alert begins when the last hour has enough of these minutes,
 # or at once after an OOM kill or a restart. It ends 30m after the last harm. These alerts do not use "for", which starts
@@ -23,6 +21,7 @@ groups:
                 container:kernel_gossip_cpu_runqueue_wait:ratio_rate5m > 0.5
                   and on (cluster, namespace, pod, container, instance)
                 container:kernel_gossip_cpu_runqueue_wait_seconds:rate5m >= 0.1
+                  # Throttled threads wait too, so other causes must predominate. If their share is unknown, the throttle ratio decides.
                   unless on (cluster, namespace, pod, container, instance)
                 container:kernel_gossip_cpu_wait_by:ratio_rate5m <= 0.5
                   unless on (cluster, namespace, pod, container, instance)
@@ -31,6 +30,7 @@ groups:
                     unless on (cluster, namespace, pod, container, instance)
                   container:kernel_gossip_cpu_wait_by:ratio_rate5m > 0.5
                 )
+                  # The exporter reports threads that only wait for each other.
                   unless on (cluster, namespace, pod, container, instance)
                 last_over_time(kernel_gossip_cpu_wait_harmless{exported_container="",exported_pod=""}[2m])
               )
@@ -66,6 +66,8 @@ groups:
               or
             label_replace(
               container:kernel_gossip_memory_stalled:ratio_rate5m > 0.1
+                # A container only evicts unused file cache, as a backup does, if it is at its own limit, its working set is not,
+                # and it rereads little. Direct reclaim means that the node is short of memory.
                 unless on (cluster, namespace, pod, container, instance)
               (
                 max_over_time(kernel_gossip_memory_usage_bytes{exported_container="",exported_pod=""}[5m])
@@ -180,7 +182,7 @@ groups:
         annotations: &limit
           # The path is relative to Grafana's URL.
           dashboard_url: |-
-            /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            /d/kernel-gossip-workload?var-cluster={{ .Labels.cluster | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{ .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery }}&var-container={{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\") or label_replace(topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_throttled\", \"\", \"\") or label_replace(container:kernel_gossip_cpu_reported:ratio_limit_avg5m{cluster=%[1]q,namespace=%[2]q} and on (pod, container, instance) topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_reported\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
             {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
             {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
               {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
@@ -203,7 +205,7 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
           summary: '{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.workload | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }} on {{ .Labels.namespace }}{{ else }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}{{ end }} was harmed by its CPU limit.'
           description: |-
-            {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{ $values := printf "max by (container, evidence) (((quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[10m]) / 1e6)) or on (container) (quantile_over_time(0.5, workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) and topk by (container) (1, count_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) + max_over_time(workload:kernel_gossip_harm:max{evidence=~\"requests_delayed|work_delayed|sensitive_.+\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) / 1e6))) or max_over_time(workload:kernel_gossip_harm:max{evidence=~\"datagrams_dropped|restarted\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]) or workload:kernel_gossip_cpu_limit_evidence:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q} or label_replace(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"limit\", \"\", \"\") or label_replace(min_over_time(workload:kernel_gossip_cpu_limit_cores:recent{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[1h]), \"evidence\", \"lowest_limit\", \"\", \"\") or label_replace(last_over_time(workload:kernel_gossip_cpu_limited_by_pod:bool{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]), \"evidence\", \"limited_by_pod\", \"\", \"\") or label_replace(workload:kernel_gossip_impact:max{harm=\"now\",evidence=\"delayed_and_queued\",container=\"\",cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}, \"evidence\", \"queued\", \"\", \"\") or label_replace(topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_throttled\", \"\", \"\") or label_replace(container:kernel_gossip_cpu_reported:ratio_limit_avg5m{cluster=%[1]q,namespace=%[2]q} and on (pod, container, instance) topk by (container) (1, container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}), \"evidence\", \"hidden_reported\", \"\", \"\"))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
             {{- $name := "" }}{{ $worstRank := 1 }}{{ $worstValue := 0.0 }}{{ $hasPodLimit := false }}
             {{- range $values }}{{ $e := .Labels.evidence }}{{ $rank := 0 }}
               {{- if eq $e "restarted" }}{{ $rank = 7 }}{{ end }}
@@ -224,7 +226,7 @@ groups:
             {{- end -}}
             {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
             {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
-            {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}
+            {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}{{ $hiddenThrottled := 0.0 }}{{ $hiddenReported := 0.0 }}
             {{- range $values }}{{ $e := .Labels.evidence }}
               {{- if eq .Labels.container $name $limited }}
                 {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
@@ -235,6 +237,8 @@ groups:
               {{- end }}
               {{- if eq .Labels.container $limited }}
                 {{- if eq $e "limit" }}{{ $limit = .Value }}{{ end }}
+                {{- if eq $e "hidden_throttled" }}{{ $hiddenThrottled = .Value }}{{ end }}
+                {{- if eq $e "hidden_reported" }}{{ $hiddenReported = .Value }}{{ end }}
                 {{- if eq $e "lowest_limit" }}{{ $lowestLimit = .Value }}{{ end }}
                 {{- if eq $e "recommended" "step" }}{{ $recommended = .Value }}{{ $isStep = eq $e "step" }}{{ end }}
               {{- end }}
@@ -276,6 +280,9 @@ groups:
                   {{- $listed = .Labels.container }}
                 {{- end }}
               {{- end }}.
+              {{- /* After a higher limit, the averages mix both limits. */}}
+              {{- if and $hiddenThrottled (not $wasRaised) }} Metrics show {{ $hiddenReported | printf "%.2g" | humanizePercentage }} of the limit in use, but the kernel throttled {{ $hiddenThrottled | printf "%.2g" | humanizePercentage }} of the periods.
+              {{- end }}
               {{- if gt $recommended $limit }} {{ if $isStep }}Try{{ else }}Set{{ end }} a CPU limit of about {{ $recommended | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
                 {{- if $isStep }}, and raise it again if the throttling continues{{ end }}.
               {{- else if and $isHarmed $wasRaised }} The alert ends 30m after the last harm.
@@ -418,6 +425,31 @@ groups:
             Such an action can take over the {{ if (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}node{{ end }}.
             If it is unexpected, isolate the {{ if (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}pod{{ end }} and follow the runbook.
             {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
+
+  # Expanding the annotations of hundreds of containers takes long, and must not delay the warnings.
+  - name: kernel-gossip-hidden
+    interval: 1m
+    rules:
+      - alert: KernelGossipMetricsLie
+        expr: container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m
+        for: 10m
+        labels:
+          severity: info
+        annotations:
+          dashboard_url: '/d/kernel-gossip-container?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-pod={{ .Labels.pod | urlquery }}&var-container={{ .Labels.container | urlquery }}&viewPanel=8'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipMetricsLie.md
+          summary: '{{ if .Labels.pod }}{{ .Labels.namespace }}/{{ .Labels.pod }} ({{ with .Labels.container }}container {{ . }}{{ else }}pod level{{ end }}){{ else }}{{ .Labels.container }} on {{ .Labels.instance }}{{ end }} is throttled in {{ $value | humanizePercentage }} of CPU periods despite low CPU usage.'
+          description: >-
+            The reported CPU usage is below 60% of the limit, but the {{ if .Labels.container }}container{{ else }}pod{{ end }} was throttled in {{ $value | humanizePercentage }} of the periods in which it ran.
+            The {{ if .Labels.container }}container{{ else }}pod{{ end }} works in bursts that are shorter than the window over which usage is averaged.
+            {{- with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }} The recommended CPU limit is {{ . | first | value | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m.{{ end }}
+          # The operator reads these values.
+          signal_type: cpu_throttle
+          period_seconds: "300"
+          throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" "" }}'
+          reported_cores: '{{ with printf "container:kernel_gossip_cpu_reported_cores:avg5m{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
+          limit_cores: '{{ with printf "container:kernel_gossip_cpu_limit_cores:max{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q}" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }}{{ . | first | value | printf "%.4f" }}{{ end }}'
+          recommended_limit_cores: '{{ with printf "max(kernel_gossip_cpu_recommended_limit_cores{cluster=%q,namespace=%q,pod=%q,container=%q,instance=%q})" .Labels.cluster .Labels.namespace .Labels.pod .Labels.container .Labels.instance | query }}{{ . | first | value | printf "%.3f" }}{{ end }}'
 
   - name: kernel-gossip-limit
     interval: 3m
@@ -572,17 +604,17 @@ groups:
     interval: 1m
     rules:
       - alert: KernelGossipExporterAbsent
-        expr: |
-          absent(kernel_gossip_exporter_build_info)
+        expr: absent(kernel_gossip_exporter_build_info)
         for: 10m
         labels:
           severity: warning
         annotations:
-          dashboard_url: "/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1"
-          description: "This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can't fire until this is fixed. Check that the exporters run, and that Prometheus lists them as targets."
-          runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md"
-          summary: "No kernel-gossip exporter is scraped."
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
+          summary: 'No kernel-gossip exporter is scraped.'
+          description: 'This Prometheus has had no sample of any kernel-gossip exporter for 10m. The other alerts can''t fire until this is fixed. Check that the exporters run, and that Prometheus lists them as targets.'
 
+      # A probe that the user has turned off has no series. Without the probe for requests, the other two decide.
       - alert: KernelGossipDelaysNotMeasured
         expr: |
           (
@@ -594,23 +626,36 @@ groups:
         labels:
           severity: warning
         annotations:
-          dashboard_url: "/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=11"
-          description: "The eBPF probes that measure delays run on no node, so alerts about delayed requests can't fire. `kernel-gossip-exporter doctor` shows the reason."
-          runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md"
-          summary: "No kernel-gossip exporter can measure delays."
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=11'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDelaysNotMeasured.md
+          summary: 'No kernel-gossip exporter can measure delays.'
+          description: 'The eBPF probes that measure delays run on no node, so alerts about delayed requests can''t fire. `kernel-gossip-exporter doctor` shows the reason.'
+
+      # A map can be full for hours while the node's measured containers look healthy.
+      - alert: KernelGossipContainersNotMeasured
+        expr: group by (cluster, instance) (rate(kernel_gossip_exporter_events_lost_total{reason="map_full"}[5m]) > 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&viewPanel=17'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipContainersNotMeasured.md
+          summary: 'The kernel-gossip exporter at {{ .Labels.instance }} does not measure all containers.'
+          description: 'A BPF map on {{ .Labels.instance }} is full, so the delays of some containers are not measured, and no alert can report them. The runbook shows which flag enlarges the map.'
 
       - alert: KernelGossipCgroupsHidden
-        expr: |
-          max by (cluster, instance) (kernel_gossip_exporter_cgroups_hidden)
+        expr: max by (cluster, instance) (kernel_gossip_exporter_cgroups_hidden)
         for: 5m
         labels:
           severity: warning
         annotations:
-          dashboard_url: "/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&viewPanel=18"
-          description: "No other container or service on {{ .Labels.instance }} is measured. Mount the host's /sys/fs/cgroup into the exporter's container. In Docker, add --volume=/sys/fs/cgroup:/sys/fs/cgroup:ro."
-          runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCgroupsHidden.md"
-          summary: "The kernel-gossip exporter at {{ .Labels.instance }} sees no cgroup but its own."
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&var-instance={{ .Labels.instance | urlquery }}&viewPanel=18'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCgroupsHidden.md
+          summary: 'The kernel-gossip exporter at {{ .Labels.instance }} sees no cgroup but its own.'
+          description: 'No other container or service on {{ .Labels.instance }} is measured. Mount the host''s /sys/fs/cgroup into the exporter''s container. In Docker, add --volume=/sys/fs/cgroup:/sys/fs/cgroup:ro.'
 
+      # Without honor_labels, Prometheus renames the labels namespace, pod and container of the measured container to
+      # exported_*, and adds the labels of the exporter's pod.
       - alert: KernelGossipLabelsOverwritten
         expr: |
           count by (cluster, job) (
@@ -622,11 +667,39 @@ groups:
         labels:
           severity: warning
         annotations:
-          dashboard_url: "/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=11"
-          description: "Prometheus replaced the labels namespace, pod and container of {{ $value }} measured container(s) with the labels of the exporter's pod. The rules ignore these series, so no alert fires for these containers. Set honor_labels: true for this job."
-          runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipLabelsOverwritten.md"
-          summary: "Job {{ .Labels.job }} scrapes the kernel-gossip exporters without honor_labels."
+          dashboard_url: '/d/kernel-gossip-node?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=11'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipLabelsOverwritten.md
+          summary: 'Job {{ .Labels.job }} scrapes the kernel-gossip exporters without honor_labels.'
+          description: 'Prometheus replaced the labels namespace, pod and container of {{ $value }} measured container(s) with the labels of the exporter''s pod. The rules ignore these series, so no alert fires for these containers. Set honor_labels: true for this job.'
 
+      # The records add up the copies. If the copies differ in the label instance, only their containers reveal them.
+      # The same series must exist twice for ten minutes, so that the restarts of many exporters do not add up.
+      - alert: KernelGossipDuplicateSeries
+        expr: |
+          group by (cluster) (
+            count by (cluster, instance) (kernel_gossip_exporter_build_info) > 1
+              and
+            count by (cluster, instance) (kernel_gossip_exporter_build_info offset 10m) > 1
+              or
+            count by (cluster, namespace, pod, container, uid, container_id) (kernel_gossip_container_info{namespace!="",exported_container="",exported_pod=""}) > 1
+              and
+            count by (cluster, namespace, pod, container, uid, container_id) (kernel_gossip_container_info{namespace!="",exported_container="",exported_pod=""} offset 10m) > 1
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDuplicateSeries.md
+          summary: 'The series of a kernel-gossip exporter are stored twice.'
+          description: >-
+            Two scrape jobs or two replicas of Prometheus collect the same exporter, or two machines have the same name.
+            Usage, gaps and request rates may be doubled. Keep one job, deduplicate the replicas, or rename one machine.
+            {{- with printf "group by (job) (kernel_gossip_exporter_build_info{cluster=%q})" .Labels.cluster | query }} These jobs scrape exporters:
+            {{- range $i, $v := sortByLabel "job" . }}{{ if $i }},{{ end }} {{ .Labels.job }}{{ end }}.{{ end }}
+
+      # Some rules need two samples within 3m. The interval belongs to the job, so nodes that come and go do not count.
+      # The series up also has a sample for each failed scrape.
       - alert: KernelGossipScrapeIntervalTooLong
         expr: |
           max by (cluster, job) (
@@ -638,10 +711,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          dashboard_url: "/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1"
-          description: "Each exporter was scraped at most {{ $value }} times in 15m. With a scrape interval above 60s, alerts about delayed requests and waiting for a CPU fire late or never. Shorten the scrape interval of this job."
-          runbook_url: "https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md"
-          summary: "Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely."
+          dashboard_url: '/d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery }}&viewPanel=1'
+          runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipScrapeIntervalTooLong.md
+          summary: 'Job {{ .Labels.job }} scrapes the kernel-gossip exporters too rarely.'
+          description: 'Each exporter was scraped at most {{ $value }} times in 15m. With a scrape interval above 60s, alerts about delayed requests and waiting for a CPU fire late or never. Shorten the scrape interval of this job.'
 
       # The gauge is 0 on standby replicas, and after a restart. The range also covers an operator that is down.
       # An operator that runs without the gauge was configured to use no Prometheus.
@@ -659,7 +732,9 @@ groups:
           summary: 'The findings of kernel-gossip about workloads are not updated.'
           description: 'The operator is down, or has had no complete response from Prometheus for more than ten minutes. Findings may show old values, and new problems get no finding. Check that the operator runs, and read its log.'
 
-      # 1 if measurements are missing on a node. The label reason is the name of the classic alert with the same condition.
+      # 1 if measurements are missing on a node. Each value of the label reason has a runbook.
+      # The target is still discovered, is down, and was a kernel-gossip exporter within the last day. A target
+      # that has never responded counts if all targets of its job that respond are exporters.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
@@ -674,12 +749,15 @@ groups:
             (up == 1 unless on (cluster, job, instance) kernel_gossip_exporter_build_info)
           )
         labels: {reason: ExporterDown}
+      # If the kernel lacks a feature, the user has nothing to fix.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
-            (kernel_gossip_exporter_probe_attached == 0 unless kernel_gossip_exporter_probe_unsupported == 1)
+            kernel_gossip_exporter_probe_attached == 0 unless kernel_gossip_exporter_probe_unsupported == 1
           )
         labels: {reason: ProbeNotAttached}
+      # The rule uses a range, because a pause may be shorter than the interval between two
+      # evaluations.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
@@ -698,24 +776,25 @@ groups:
             kernel_gossip_exporter_map_entries / kernel_gossip_exporter_map_capacity > 0.9
           )
         labels: {reason: MapFull}
+      # No setting keeps the kernel from skipping a BPF program.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
             rate(kernel_gossip_exporter_events_lost_total{reason!="skipped"}[5m]) > 0
           )
         labels: {reason: EventsLost}
+      # KernelGossipMetricsLie compares with the reported CPU usage, and can't fire without it.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
-            (
-              sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
-                unless on (cluster, job, instance)
-              sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
-                and on (cluster, job, instance)
-              kernel_gossip_exporter_build_info
-            )
+            sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
+              unless on (cluster, job, instance)
+            sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
+              and on (cluster, job, instance)
+            kernel_gossip_exporter_build_info
           )
         labels: {reason: ReportedUsageMissing}
+      # Retried requests count only while no request succeeds. Dropped events always count.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
