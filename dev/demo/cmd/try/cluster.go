@@ -35,7 +35,6 @@ const (
 type cluster struct {
 	context       string
 	load          []string // the command that loads an image archive into a local cluster, without the path argument
-	selfSigned    bool     // whether the kubelets have self-signed certificates by default
 	architectures []string
 }
 
@@ -92,15 +91,8 @@ func current(ctx context.Context) (cluster, error) {
 	if profile := node.Labels["minikube.k8s.io/name"]; profile != "" {
 		c.load = []string{"minikube", "--profile", profile, "image", "load"}
 	}
-	// kind and minikube use kubeadm, whose kubelets sign their own certificates.
-	c.selfSigned = c.load != nil
 	if found := ofK3d.FindStringSubmatch(node.Name); found != nil {
 		c.load = []string{"k3d", "image", "import", "--cluster", found[1]}
-	}
-	if c.load == nil {
-		// If the user may not read kube-system, the secure default applies.
-		config, err := c.kubectl(ctx, "get", "configmap", "kubeadm-config", "-n", "kube-system", "--ignore-not-found", "-o", "name")
-		c.selfSigned = err == nil && strings.TrimSpace(config) != ""
 	}
 	return c, nil
 }

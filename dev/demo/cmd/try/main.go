@@ -140,15 +140,9 @@ func (t *trial) install(ctx context.Context) error {
 	if t.registry != "" {
 		values = append(values, "image.pullPolicy=Always") // An earlier run of this command used the same tag.
 	}
-	if t.selfSigned {
-		values = append(values, "exporter.kubelet.insecureSkipVerify=true")
-	}
-	there, err := t.kubectl(ctx, "get", "crds", "podmonitors.monitoring.coreos.com", strings.Fields(crds)[0], "--ignore-not-found", "-o", "name")
+	there, err := t.kubectl(ctx, "get", "crds", strings.Fields(crds)[0], "--ignore-not-found", "-o", "name")
 	if err != nil {
 		return err
-	}
-	if !strings.Contains(there, "podmonitors") {
-		values = append(values, "monitoring.enabled=false")
 	}
 	makes := []string{"release"}
 	if strings.Contains(there, "kernelwhispers") {
@@ -164,9 +158,8 @@ func (t *trial) install(ctx context.Context) error {
 	}
 
 	chart := filepath.Join(t.root, "deploy", "chart")
-	recommended := filepath.Join(chart, "values-recommended.yaml")
-	t.say("Installing the chart with its recommended values and " + strings.Join(values, ","))
-	if err := t.helm(ctx, "install", release, chart, "--create-namespace", "--wait", "--timeout", "5m", "-f", recommended, "--set", strings.Join(values, ",")); err != nil {
+	t.say("Installing the chart with " + strings.Join(values, ","))
+	if err := t.helm(ctx, "install", release, chart, "--create-namespace", "--wait", "--timeout", "5m", "--set", strings.Join(values, ",")); err != nil {
 		return err
 	}
 	return t.startSample(ctx)

@@ -83,10 +83,8 @@ func TestLocalClusters(t *testing.T) {
 		assert.Equal(t, "kubectl create namespace kernel-gossip-try", did[1])
 		assert.Equal(t, "kubectl annotate namespace kernel-gossip-try kernel-gossip.dev/made=release,crds", did[2])
 		assert.Contains(t, did[3], "helm install kernel-gossip /checkout/deploy/chart --create-namespace")
-		assert.Contains(t, did[3], "-f /checkout/deploy/chart/values-recommended.yaml --set image.tag=try,image.registry=kernel-gossip.test")
-		assert.Contains(t, did[3], "monitoring.enabled=false", "the cluster has no Prometheus Operator")
+		assert.Contains(t, did[3], "5m --set image.tag=try,image.registry=kernel-gossip.test --", "no values but the images")
 		assert.Contains(t, did[3], "--namespace kernel-gossip --kube-context somewhere")
-		assert.Equal(t, node != k3dNode, strings.Contains(did[3], "insecureSkipVerify=true"), "whether kubeadm created the cluster")
 		assert.Equal(t, "kubectl apply -n kernel-gossip-try -f -", did[4])
 		assert.Contains(t, out.String(), "context somewhere")
 		assert.Equal(t, "kubectl set resources deployment/sample -n kernel-gossip-try -c server --limits=cpu=1100m", did[5])
@@ -154,20 +152,6 @@ func TestLongStepsShowProgress(t *testing.T) {
 
 		assert.Equal(t, "  … building, 15 s\n  … building, 30 s\n", out.String())
 	})
-}
-
-func TestMonitoringStaysEnabledWithThePrometheusOperator(t *testing.T) {
-	trial, _, calls := begin(t, "get nodes => "+kindNode, "get crds => podmonitors.monitoring.coreos.com")
-	require.NoError(t, trial.install(t.Context()))
-	assert.Contains(t, calls(), "values-recommended.yaml")
-	assert.NotContains(t, calls(), "monitoring.enabled")
-}
-
-func TestKubeadmIsRecognizedByItsConfigMap(t *testing.T) {
-	trial, _, _ := begin(t, "get nodes => "+cloudNode, "get configmap kubeadm-config => configmap/kubeadm-config")
-	assert.True(t, trial.selfSigned)
-	trial, _, _ = begin(t, "get nodes => "+cloudNode)
-	assert.False(t, trial.selfSigned)
 }
 
 func TestOtherClusters(t *testing.T) {
