@@ -37,19 +37,6 @@ func TestOnlyTheInstallationGuideNeedsARelease(t *testing.T) {
 	}
 }
 
-func TestEachHelmInstallationUsesTheRecommendedValues(t *testing.T) {
-	checked := 0
-	for page, text := range files(t, ".md") {
-		for _, command := range commandsToTest(text) {
-			if strings.HasPrefix(command, "helm install kernel-gossip ") {
-				assert.Regexp(t, ` -f \S+/values-recommended\.yaml`, command, page)
-				checked++
-			}
-		}
-	}
-	assert.Positive(t, checked)
-}
-
 func TestExamplesUseTheChartsVersion(t *testing.T) {
 	chart := files(t, "Chart.yaml")["deploy/chart/Chart.yaml"]
 	want := captured(regexp.MustCompile(`(?m)^version: (\S+)`), chart)

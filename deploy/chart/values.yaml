@@ -1,5 +1,4 @@
 # This file lists every value with its default. values.schema.json rejects unknown values.
-# For a new installation, also pass values-recommended.yaml.
 # Install only one release per cluster. Object names are fixed, CRDs are cluster-wide, and a
 # second exporter on a node would duplicate every series.
 
@@ -30,14 +29,12 @@ crds:
 # Controls who may report to the operator and read pages about pods. The exporters use their
 # ServiceAccount token without any setup. See docs/security-model.md.
 token:
-  # Reject requests without a token: true, false or auto. auto means true for a new installation
-  # and keeps the current setting in an upgrade. helm template and Argo CD cannot see the cluster,
-  # so auto means false for them. If no token is required, reports without a token are accepted,
-  # but their findings are marked as unverified and have no commands.
-  required: auto
-  # Also require a token for metrics, which are otherwise unauthenticated. The chart gives the
-  # PodMonitor and the ServiceMonitor a token that does not expire. This needs required: true.
-  metrics: false
+  # Reject requests without a token. With false, every pod can read all findings and metrics, and can
+  # send reports, whose findings are marked as unverified and have no commands.
+  required: true
+  # Also require a token for metrics. The PodMonitor and the ServiceMonitor send a token that does not
+  # expire, from the Secret kernel-gossip-metrics. This has no effect with required: false.
+  metrics: true
   # Additional ServiceAccounts that may report, e.g. {namespace: monitoring, name: alertmanager}.
   # They may report on every namespace, so give each entry a name. An entry without a name allows
   # all ServiceAccounts of the namespace. If the list is empty, the ServiceAccounts of the cluster's
@@ -73,14 +70,14 @@ exporter:
   # Enable or disable collectors by name, e.g. {syscalls: false}. Other collectors keep their
   # defaults. docs/flags.md lists all collectors.
   collectors: {}
-  # production (recommended): all findings and alerts, without a hook on every system call.
-  # full: all metrics. It is the default, so that upgrades keep their metrics.
+  # production: all findings and alerts, without a hook on every system call.
+  # full: all metrics.
   # lean: only the metrics and recording rules that CPU alerts, findings and recommendations need.
   # docs/overhead.md compares the profiles.
-  profile: full
+  profile: production
   kubelet:
-    # Skip verifying the kubelet's certificate, like --kubelet-insecure-tls of metrics-server. Set
-    # this if kubelets have self-signed certificates, which is the default of kubeadm and kind.
+    # If the kubelet's certificate can't be verified, as on kubeadm and kind, the exporter emulates the reported
+    # CPU usage. With true, it reads that kubelet anyway, and sends its token to an unverified server.
     insecureSkipVerify: false
   # Also query metrics.k8s.io, as kubectl top does. This costs one request per namespace.
   metricsAPI: false
@@ -133,8 +130,8 @@ exporter:
 # The exporters' priority class.
 priorityClass:
   create: true
-  # Kubernetes cannot change a class, so the exporters get a second class with a suffix if you change
-  # value or preemptionPolicy. If you chose your own name, change it together with those settings.
+  # Kubernetes cannot change a class, so the default name gets a suffix if you change value or
+  # preemptionPolicy. If you chose your own name, change it together with those settings.
   name: kernel-gossip-exporter
   # The value is higher than the default priority, so that the exporter is not evicted first on a
   # full node.
@@ -218,12 +215,19 @@ networkPolicy:
 
 # These objects need the CRDs of the Prometheus Operator, which kube-prometheus-stack installs.
 monitoring:
-  # Enable the PodMonitor, the ServiceMonitor, the PrometheusRules and the dashboards.
-  enabled: false
+  # Install the PodMonitor, the ServiceMonitor, the PrometheusRules and the dashboards.
+  # auto: if the cluster has the CRDs, except for the parts whose own value "enabled" is false.
+  # true: always. helm template cannot see the cluster, so it needs true.
+  # false: only the parts whose own value "enabled" is true.
+  enabled: auto
   podMonitor:
-    enabled: false
+    enabled: auto
     # With more than 60s, alerts fire late or never.
     interval: 15s
+    # At most the interval. Default: the timeout of Prometheus.
+    scrapeTimeout: ""
+    # A scrape fails if an exporter has more samples. With 0, the PodMonitor sets no limit.
+    sampleLimit: 0
     # Scrape native histograms (Prometheus 3.8 or newer): true, false or auto. auto enables them if
     # the cluster's PodMonitor CRD has the field.
     scrapeNativeHistograms: auto
@@ -231,26 +235,25 @@ monitoring:
     # Without classic buckets, a remote write destination gets no histograms, unless the Prometheus
     # object sets sendNativeHistograms for it.
     scrapeClassicHistograms: true
+    # Additional relabeling of the targets, e.g. [{sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node}].
+    relabelings: []
     # Relabeling before ingestion, e.g. [{action: drop, sourceLabels: [__name__], regex: kernel_gossip_syscalls_total}].
     metricRelabelings: []
   serviceMonitor:
-    enabled: false
+    enabled: auto
     interval: 30s
     metricRelabelings: []
   prometheusRule:
-    enabled: false
+    enabled: auto
     # Add the rules for a Prometheus that stores native histograms: true, false, or auto, which adds them if
     # the settings above or a Prometheus object call for them. vmalert rejects these rules.
     nativeHistograms: auto
   # The alerts in the PrometheusRules. docs/alerts.md lists them.
   alerts:
-    # workload (recommended): one alert for each problem of a workload, whose severity is warning only with evidence of harm.
-    # classic: alerts for each container, some of them critical. none: only the recording rules.
-    set: classic
     # Alerts to leave out, e.g. {KernelGossipWaitingForCPU: true}.
     disabled: {}
     # Another severity or duration for an alert, e.g. {KernelGossipCPULimitHarmful: {severity: critical, for: 5m}}.
-    # In the set workload, an OOM kill or a restart fires its alert at once, whatever the duration is. In other
+    # An OOM kill or a restart fires its alert at once, whatever the duration is. In other
     # alerts, a single event counts for 10m, so with a longer duration the event must repeat.
     overrides: {}
     # Labels to add to every alert, e.g. {team: platform}. Prometheus expands the values as templates.
@@ -264,14 +267,15 @@ monitoring:
   # dashboards and the operator use it. By default, rules and dashboards use "cluster", and the operator accepts any
   # label with that word in its name.
   clusterLabel: ""
-  # Labels by which Prometheus selects the monitors and rules, e.g. {release: kube-prometheus-stack}.
-  # Default: the labels that the cluster's Prometheus objects select. helm template and Argo CD
-  # cannot see the cluster, so set the labels explicitly if you use them.
+  # Labels for the monitors and rules, e.g. {release: kube-prometheus-stack}. The chart adds the
+  # labels that the cluster's Prometheus objects select. helm template and Argo CD cannot see those
+  # objects, so set the labels explicitly if you use them.
   labels: {}
 
 # Grafana dashboards as ConfigMaps, for the sidecar of Grafana's chart.
 dashboards:
-  enabled: false
+  # See monitoring.enabled.
+  enabled: auto
   # Default: the release's namespace.
   namespace: ""
   labels: {grafana_dashboard: "1"}

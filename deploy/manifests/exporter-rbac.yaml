@@ -30,6 +30,13 @@ rules:
   - apiGroups: [""]
     resources: [nodes/metrics]
     verbs: [get]
+  # To authenticate readers of the pages and metrics, and to check their permissions.
+  - apiGroups: [authentication.k8s.io]
+    resources: [tokenreviews]
+    verbs: [create]
+  - apiGroups: [authorization.k8s.io]
+    resources: [subjectaccessreviews]
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -50,6 +50,9 @@ spec:
             - "--cgroup.root=/host/sys/fs/cgroup"
             - "--whisper.url=http://kernel-gossip-operator.kernel-gossip.svc:8080"
             - "--whisper.namespace=kernel-gossip"
+            - "--web.require-token"
+            - "--web.require-token-for-metrics"
+            - "--profile=production"
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}

@@ -49,6 +49,8 @@ spec:
           args:
             - "--exporter.token-file=/var/run/secrets/kernel-gossip/token"
             - "--otlp.listen-address=:4317"
+            - "--web.require-token"
+            - "--web.require-token-for-metrics"
           env:
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}

@@ -6,10 +6,6 @@ metadata:
   labels:
     app.kubernetes.io/name: kernel-gossip-exporter
     app.kubernetes.io/part-of: kernel-gossip
-  annotations:
-    # Kubernetes cannot change the settings of a class, so Argo CD and Flux must recreate it.
-    argocd.argoproj.io/sync-options: Force=true,ServerSideApply=false
-    kustomize.toolkit.fluxcd.io/force: enabled
 value: 1000000
 preemptionPolicy: Never
 description: Exporters of kernel-gossip, above workloads that name no class.

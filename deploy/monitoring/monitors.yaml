@@ -14,6 +14,7 @@ spec:
       interval: "15s"
       # The labels namespace, pod and container identify the measured container, not the exporter.
       honorLabels: true
+      authorization: {credentials: {name: kernel-gossip-metrics, key: token}}
       relabelings:
         # Use the node's name, so that a restarted exporter continues its series.
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance}
@@ -33,3 +34,4 @@ spec:
     - port: http
       honorLabels: true
       interval: "30s"
+      authorization: {credentials: {name: kernel-gossip-metrics, key: token}}

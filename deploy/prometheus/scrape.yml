@@ -1,6 +1,6 @@
 # If Prometheus runs in the cluster without the Prometheus Operator, list this file
-# under scrape_config_files. Its service account needs get, list and watch on pods
-# in the namespaces kernel-gossip and kernel-gossip-node (rbac.yaml).
+# under scrape_config_files. It sends the token of its ServiceAccount, as it does to the
+# kubelets. Unless that account may get nodes/metrics and watch pods, apply rbac.yaml.
 scrape_configs:
   - job_name: kernel-gossip-exporter
     scrape_interval: 15s # With more than 60s, alerts fire late or never.
@@ -10,6 +10,7 @@ scrape_configs:
     # second line, also load rules/native-histograms.
     # scrape_native_histograms: true
     # always_scrape_classic_histograms: true
+    authorization: {credentials_file: /var/run/secrets/kubernetes.io/serviceaccount/token}
     kubernetes_sd_configs:
       - role: pod
         namespaces: {names: [kernel-gossip-node]}
@@ -20,6 +21,7 @@ scrape_configs:
   - job_name: kernel-gossip-operator
     scrape_interval: 30s
     honor_labels: true # keep the labels of the measured container
+    authorization: {credentials_file: /var/run/secrets/kubernetes.io/serviceaccount/token}
     kubernetes_sd_configs:
       - role: pod
         namespaces: {names: [kernel-gossip]}

@@ -1,24 +1,11 @@
-{{- /* Returns "true" if requests need a token, according to token.required. With "auto", a new
-installation requires a token, and an upgrade keeps the current setting so that no existing sender
-is rejected. helm template and Argo CD cannot see the cluster, so "auto" means false for them. */ -}}
-{{- define "kernel-gossip.closed" -}}
-{{- $required := toString .Values.token.required }}
-{{- if eq $required "auto" }}
-{{- $present := lookup "apps/v1" "Deployment" .Release.Namespace "kernel-gossip-operator" }}
-{{- if not $present }}
-{{- $present = lookup "apps/v1" "DaemonSet" .Values.exporter.namespace.name "kernel-gossip-exporter" }}
+{{- /* Returns "true" if scrapes need a token. */ -}}
+{{- define "kernel-gossip.metrics-need-token" -}}
+{{- if and .Values.token.required .Values.token.metrics }}true{{ end }}
 {{- end }}
-{{- if and (not $present) .Release.IsUpgrade }}
-{{- /* The upgrade may move the exporters to another namespace. */}}
-{{- range dig "items" list (lookup "apps/v1" "DaemonSet" "" "") }}
-{{- $releaseNamespace := dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" . }}
-{{- if and (eq .metadata.name "kernel-gossip-exporter") (eq $releaseNamespace $.Release.Namespace) }}{{ $present = . }}{{ end }}
-{{- end }}
-{{- end }}
-{{- if $present }}
-{{- if has "--web.require-token" (first $present.spec.template.spec.containers).args }}true{{ end }}
-{{- else if and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system") }}true{{ end }}
-{{- else if eq $required "true" }}true{{ end }}
+
+{{- /* Returns both programs' flags for authentication, separated by a space. */ -}}
+{{- define "kernel-gossip.token-flags" -}}
+--{{ if not .Values.token.required }}no-{{ end }}web.require-token --{{ if not (include "kernel-gossip.metrics-need-token" .) }}no-{{ end }}web.require-token-for-metrics
 {{- end }}
 
 {{- /* Returns the ServiceAccounts of the Prometheus Operator's objects of some kinds, as {"items": […]}.

@@ -1,41 +1,30 @@
-{{- /* Returns monitoring.alerts as JSON, with all of its fields. Fields are missing after
-helm upgrade --reuse-values from a chart that did not have them. */ -}}
-{{- define "kernel-gossip.alerts" -}}
-{{- $defaults := dict "set" "classic" "disabled" dict "overrides" dict "labels" dict "excludeNamespaces" list "linkExternalCluster" false }}
-{{- range $key, $value := .Values.monitoring.alerts }}{{ $_ := set $defaults $key $value }}{{ end }}
-{{- toJson $defaults }}
-{{- end }}
-
-{{- /* Returns the names of a set's alerts, separated by spaces.
-Usage: include "kernel-gossip.alert-names" (list $ "classic") */ -}}
+{{- /* Returns the names of all alerts, separated by spaces. */ -}}
 {{- define "kernel-gossip.alert-names" -}}
-{{- $root := index . 0 }}{{ $names := list }}
-{{- with get (dict "classic" "files/rules/*.yaml" "workload" "files/rules/*.yaml") (index . 1) }}
-{{- range $path, $_ := $root.Files.Glob . }}
-{{- range regexFindAll "- alert: \\w+" ($root.Files.Get $path) -1 }}{{ $names = append $names (trimPrefix "- alert: " .) }}{{ end }}
-{{- end }}
+{{- $names := list }}
+{{- range $path, $_ := .Files.Glob "files/rules/*.yaml" }}
+{{- range regexFindAll "- alert: \\w+" ($.Files.Get $path) -1 }}{{ $names = append $names (trimPrefix "- alert: " .) }}{{ end }}
 {{- end }}
 {{- uniq $names | sortAlpha | join " " }}
 {{- end }}
 
-{{- /* Fails if monitoring.alerts refers to an alert that no set has, or replaces a label that tells
-alerts apart. */ -}}
+{{- /* Fails if monitoring.alerts refers to an unknown alert, or replaces a label that tells alerts apart. */ -}}
 {{- define "kernel-gossip.check-alerts" -}}
-{{- $v := include "kernel-gossip.alerts" . | fromJson }}
+{{- $v := .Values.monitoring.alerts }}
+{{- $names := include "kernel-gossip.alert-names" . | splitList " " }}
+{{- $unknown := list }}
 {{- range $field := list "disabled" "overrides" }}
-{{- range $name, $_ := get $v $field }}
-{{- $workload := include "kernel-gossip.alert-names" (list $ "workload") | splitList " " }}
-{{- $classic := include "kernel-gossip.alert-names" (list $ "classic") | splitList " " }}
-{{- if not (has $name (concat $workload $classic)) }}
-{{- fail (printf "monitoring.alerts.%s: there is no alert %q. The set workload has %s. The set classic has %s." $field $name (join ", " $workload) (join ", " $classic)) }}
+{{- range $name, $value := get $v $field }}
+{{- if not (or (has $name $names) (kindIs "invalid" $value)) }}{{ $unknown = append $unknown (printf "monitoring.alerts.%s.%s" $field $name) }}{{ end }}
 {{- end }}
 {{- end }}
+{{- if $unknown }}
+{{- fail (printf "%s: there is no such alert. The alerts are %s. CHANGELOG.md lists what replaces a classic alert. Remove the value from your files. If the release has stored it, upgrade with: --reset-then-reuse-values --set %s=null" (join ", " $unknown) (join ", " $names) (join "=null," $unknown)) }}
 {{- end }}
 {{- if hasKey $v.labels "severity" }}
 {{- fail "monitoring.alerts.labels: every alert has its own severity. To change it, set monitoring.alerts.overrides.ALERT.severity." }}
 {{- end }}
 {{- $cluster := .Values.monitoring.clusterLabel | default "cluster" }}
-{{- if and (eq $v.set "workload") (hasKey $v.labels $cluster) }}
+{{- if hasKey $v.labels $cluster }}
 {{- fail (printf "monitoring.alerts.labels: the rules match alerts with metrics by the label %s, so it can't be added to the alerts alone. Set it in the external labels of Prometheus." $cluster) }}
 {{- end }}
 {{- range $name, $_ := pick $v.labels "alertname" "namespace" "workload_kind" "workload" "pod" "container" "instance" "job" "reason" }}
@@ -43,7 +32,7 @@ alerts apart. */ -}}
 {{- end }}
 {{- end }}
 
-{{- /* Sets how long the condition of a rule must hold. The warnings of the set workload have no "for". They
+{{- /* Sets how long the condition of a rule must hold. The warnings about workloads have no "for". They
 count the minutes with harm, in a window of at least an hour and twice the duration.
 Usage: include "kernel-gossip.set-duration" (list $rule "1h30m") */ -}}
 {{- define "kernel-gossip.set-duration" -}}
@@ -77,7 +66,7 @@ Usage: include "kernel-gossip.respect-severities" (list $rule $overrides) */ -}}
 the groups that have become empty.
 Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 {{- define "kernel-gossip.with-alert-values" -}}
-{{- $v := include "kernel-gossip.alerts" (index . 0) | fromJson }}
+{{- $v := (index . 0).Values.monitoring.alerts }}
 {{- $excluded := list }}
 {{- range uniq $v.excludeNamespaces }}
 {{- $excluded = append $excluded (printf `label_replace(vector(1), "namespace", %q, "", "")` .) }}
@@ -86,7 +75,7 @@ Usage: include "kernel-gossip.with-alert-values" (list $ $spec) */ -}}
 A rule's labels are added after its expression is evaluated, so excludeNamespaces does not match this namespace. */}}
 {{- $aboutInstallation := list "KernelGossipExporterAbsent" "KernelGossipDelaysNotMeasured" "KernelGossipContainersNotMeasured" "KernelGossipCgroupsHidden" "KernelGossipDuplicateSeries" "KernelGossipLabelsOverwritten" "KernelGossipScrapeIntervalTooLong" "KernelGossipFindingsStale" }}
 {{- $namespace := (index . 0).Release.Namespace }}
-{{- $groups := list }}{{ $seen := list }}
+{{- $groups := list }}
 {{- range $group := (index . 1).groups }}
 {{- $rules := list }}
 {{- range $rule := $group.rules }}
@@ -102,11 +91,6 @@ A rule's labels are added after its expression is evaluated, so excludeNamespace
 {{- if $v.linkExternalCluster }}
 {{- $_ := set $rule.annotations "dashboard_url" (regexReplaceAll `(var-cluster=\S+ )\.Labels` $rule.annotations.dashboard_url "${1}.ExternalLabels") }}
 {{- end }}
-{{- $identity := toJson (list $name $rule.labels) }}
-{{- if has $identity $seen }}
-{{- fail (printf "monitoring.alerts.overrides.%s.severity: this alert has several rules that differ only in their severity. Remove the override, and route the severities in Alertmanager." $name) }}
-{{- end }}
-{{- $seen = append $seen $identity }}
 {{- if $excluded }}
 {{- $_ = set $rule "expr" (printf "(\n%s\n) unless on (namespace) (%s)" (trim $rule.expr) (join " or " $excluded)) }}
 {{- end }}

@@ -6,18 +6,41 @@ Operator is not installed, and under helm template, which cannot see the cluster
 {{- else }}{"items": []}{{ end }}
 {{- end }}
 
-{{- /* Fails if the cluster lacks a CRD of the Prometheus Operator that the values need. Skipping the objects instead
+{{- /* Returns "true" if the release has a part of the monitoring: podMonitor, serviceMonitor, prometheusRule or dashboards.
+Usage: include "kernel-gossip.installs" (list $ "podMonitor") */ -}}
+{{- define "kernel-gossip.installs" -}}
+{{- $root := index . 0 }}{{ $part := index . 1 }}
+{{- $isDashboards := eq $part "dashboards" }}
+{{- $all := toString $root.Values.monitoring.enabled }}
+{{- $own := toString (get (ternary $root.Values $root.Values.monitoring $isDashboards) $part).enabled }}
+{{- if or (eq $all "true") (eq $own "true") }}true
+{{- else if and (eq $all "auto") (eq $own "auto") }}
+{{- include "kernel-gossip.has-kind" (list $root (ternary "PrometheusRule" (title $part) $isDashboards)) }}
+{{- end }}
+{{- end }}
+
+{{- /* Returns "true" if the cluster has a kind of the Prometheus Operator. With helm template, the group in
+--api-versions is enough.
+Usage: include "kernel-gossip.has-kind" (list $ "PodMonitor") */ -}}
+{{- define "kernel-gossip.has-kind" -}}
+{{- $apis := (index . 0).Capabilities.APIVersions }}
+{{- $listsKinds := contains "monitoring.coreos.com/v1/" (toJson $apis) }}
+{{- if $apis.Has (print "monitoring.coreos.com/v1" (ternary (print "/" (index . 1)) "" $listsKinds)) }}true{{ end }}
+{{- end }}
+
+{{- /* Fails if the cluster lacks a CRD of the Prometheus Operator that a value of true needs. Skipping the objects instead
 would leave an installation without alerts. helm template and Argo CD cannot see the cluster, so they always pass. */ -}}
 {{- define "kernel-gossip.check-monitoring-crds" -}}
 {{- $m := .Values.monitoring }}
+{{- $enabledAll := eq (toString $m.enabled) "true" }}
 {{- $missing := list }}
 {{- $settings := list }}
 {{- range $kind, $applies := dict "PodMonitor" .Values.exporter.enabled "ServiceMonitor" .Values.operator.enabled "PrometheusRule" true }}
-{{- $enabledAlone := (get $m (untitle $kind)).enabled }}
-{{- $isWanted := and $applies (or $m.enabled $enabledAlone) }}
+{{- $enabledAlone := eq (toString (get $m (untitle $kind)).enabled) "true" }}
+{{- $isWanted := and $applies (or $enabledAll $enabledAlone) }}
 {{- if and $isWanted (include "kernel-gossip.lacks-crd" (list $ $kind)) }}
 {{- $missing = append $missing $kind }}
-{{- if $m.enabled }}{{ $settings = append $settings "monitoring.enabled=false" }}{{ end }}
+{{- if $enabledAll }}{{ $settings = append $settings "monitoring.enabled=false" }}{{ end }}
 {{- if $enabledAlone }}{{ $settings = append $settings (printf "monitoring.%s.enabled=false" (untitle $kind)) }}{{ end }}
 {{- end }}
 {{- end }}
@@ -37,19 +60,20 @@ Usage: include "kernel-gossip.lacks-crd" (list $ "PodMonitor") */ -}}
 {{- end }}
 {{- end }}
 
-{{- /* Returns, as YAML, the labels that an object of the given kind needs for Prometheus to select it.
-They come from monitoring.labels or, if that is empty, from the selectors of the cluster's
-Prometheus objects.
+{{- /* Returns, as YAML, the labels of an object of the given kind, with which Prometheus selects it.
+They come from the selectors of the cluster's Prometheus objects, and from monitoring.labels, which take precedence.
 Usage: include "kernel-gossip.selected" (list $ "podMonitor") */ -}}
 {{- define "kernel-gossip.selected" -}}
 {{- $root := index . 0 }}{{ $kind := index . 1 }}
-{{- $labels := deepCopy $root.Values.monitoring.labels }}
-{{- if not $labels }}
-{{- range (include "kernel-gossip.prometheuses" $root | fromJson).items }}
-{{- $labels = merge $labels (dig "spec" (printf "%sSelector" $kind) "matchLabels" dict .) }}
+{{- $labels := dict }}
+{{- with get (dict "podMonitor" "exporter" "serviceMonitor" "operator") $kind }}
+{{- $_ := set $labels "app.kubernetes.io/name" (print "kernel-gossip-" .) }}
 {{- end }}
+{{- range reverse (include "kernel-gossip.prometheuses" $root | fromJson).items }}
+{{- range $key, $value := dig "spec" (printf "%sSelector" $kind) "matchLabels" dict . }}{{ $_ := set $labels $key $value }}{{ end }}
 {{- end }}
-{{- with $labels }}{{ toYaml . }}{{ end }}
+{{- range $key, $value := $root.Values.monitoring.labels }}{{ $_ := set $labels $key $value }}{{ end }}
+{{- include "kernel-gossip.labels" (list $root "" $labels) }}
 {{- end }}
 
 {{- /* Returns, as JSON, the first expression of a label selector that the labels do not match. Returns
@@ -75,7 +99,7 @@ given kind.
 Usage: include "kernel-gossip.unselected" (list $ "podMonitor" "PodMonitor") */ -}}
 {{- define "kernel-gossip.unselected" -}}
 {{- $root := index . 0 }}{{ $kind := index . 1 }}{{ $name := index . 2 }}
-{{- $labels := include "kernel-gossip.labels" (list $root "" (include "kernel-gossip.selected" (list $root $kind) | fromYaml)) | fromYaml }}
+{{- $labels := include "kernel-gossip.selected" (list $root $kind) | fromYaml }}
 {{- $namespace := ternary $root.Values.exporter.namespace.name $root.Release.Namespace (eq $kind "podMonitor") }}
 {{- $there := merge (dict "kubernetes.io/metadata.name" $namespace) (dig "metadata" "labels" dict (lookup "v1" "Namespace" "" $namespace)) }}
 {{- range (include "kernel-gossip.prometheuses" $root | fromJson).items }}
@@ -86,7 +110,7 @@ Usage: include "kernel-gossip.unselected" (list $ "podMonitor" "PodMonitor") */ 
 {{- else }}
 {{- range $key, $value := dig "matchLabels" dict $selector }}
 {{- if ne (toString (get $labels $key)) $value }}
-  {{ $where }} selects each {{ $name }} with the label {{ $key }}={{ $value }}: --set monitoring.labels.{{ $key }}={{ $value }}
+  {{ $where }} selects each {{ $name }} with the label {{ $key }}={{ $value }}: --set-string 'monitoring.labels.{{ replace "." `\.` $key }}={{ $value }}'
 {{- end }}
 {{- end }}
 {{- with include "kernel-gossip.unmet" (list $labels (omit $selector "matchLabels")) }}
@@ -100,6 +124,24 @@ Usage: include "kernel-gossip.unselected" (list $ "podMonitor" "PodMonitor") */ 
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* Returns the entries that the excludedFromEnforcement of a Prometheus object lacks, as {"items": […]}. Without
+them, enforcedNamespaceLabel restricts the chart's monitors and rules to their own namespaces.
+Usage: include "kernel-gossip.missing-exclusions" (list $ $prometheus) */ -}}
+{{- define "kernel-gossip.missing-exclusions" -}}
+{{- $root := index . 0 }}{{ $excluded := list }}
+{{- range dig "spec" "excludedFromEnforcement" list (index . 1) }}
+{{- if hasPrefix "kernel-gossip-" (get . "name" | default "kernel-gossip-") }}
+{{- $excluded = append $excluded (pick . "resource" "namespace") }}
+{{- end }}
+{{- end }}
+{{- $missing := list }}
+{{- range $part, $namespace := dict "podMonitor" $root.Values.exporter.namespace.name "serviceMonitor" $root.Release.Namespace "prometheusRule" $root.Release.Namespace }}
+{{- $entry := dict "resource" (print (lower $part) "s") "namespace" $namespace }}
+{{- if and (include "kernel-gossip.installs" (list $root $part)) (not (has $entry $excluded)) }}{{ $missing = append $missing $entry }}{{ end }}
+{{- end }}
+{{- toJson (dict "items" $missing) }}
 {{- end }}
 
 {{- /* Returns "true" if the PodMonitor should scrape native histograms. With "auto", that is the case if
@@ -131,10 +173,10 @@ http://prometheus-operated.{{ .metadata.namespace }}.svc:9090{{ dig "routePrefix
 Anybody could create a Service, so the chart detects the URL only from a Prometheus object, and only
 if there is exactly one. */ -}}
 {{- define "kernel-gossip.prometheus-url" -}}
-{{- $p := .Values.operator.prometheus }}{{ $m := .Values.monitoring }}
+{{- $p := .Values.operator.prometheus }}
 {{- if not $p.enabled }}
 {{- else if $p.url }}{{ $p.url }}
-{{- else if and (or $m.enabled $m.podMonitor.enabled) (eq 1 (len (include "kernel-gossip.prometheuses" . | fromJson).items)) }}
+{{- else if and (include "kernel-gossip.installs" (list . "podMonitor")) (eq 1 (len (include "kernel-gossip.prometheuses" . | fromJson).items)) }}
 {{- include "kernel-gossip.prometheus-addresses" . | trim }}
 {{- end }}
 {{- end }}
@@ -144,7 +186,7 @@ needed even with scrapeClassicHistograms, because the histogram of needed limits
 buckets. The PodMonitor CRD alone does not prove that Prometheus is installed, because clusters with
 VictoriaMetrics have that CRD too. */ -}}
 {{- define "kernel-gossip.native-rules" -}}
-{{- $wanted := toString (dig "nativeHistograms" "auto" .Values.monitoring.prometheusRule) }}
+{{- $wanted := toString .Values.monitoring.prometheusRule.nativeHistograms }}
 {{- if ne $wanted "auto" }}
 {{- if eq $wanted "true" }}true{{ end }}
 {{- else if include "kernel-gossip.native-histograms" . }}
@@ -171,4 +213,14 @@ and Argo CD would then report a difference. */ -}}
 {{- $all := deepCopy . }}
 {{- range $all }}{{ $_ := set . "action" (get . "action" | default "replace") }}{{ end }}
 {{- toYaml $all }}
+{{- end }}
+
+{{- /* Converts a duration of Prometheus, such as 1m30s, to milliseconds. */ -}}
+{{- define "kernel-gossip.milliseconds" -}}
+{{- $sum := 0 }}
+{{- $units := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 "w" 604800000 "y" 31536000000 }}
+{{- range regexFindAll "[0-9]+[a-z]+" . -1 }}
+{{- $sum = add $sum (mul (regexFind "[0-9]+" . | atoi) (get $units (regexFind "[a-z]+" .))) }}
+{{- end }}
+{{- $sum }}
 {{- end }}

@@ -1,18 +1,12 @@
-{{- /* Returns the name of the Secret with the TLS certificate, or nothing if TLS is off. The value tls is
-missing after helm upgrade --reuse-values from a chart that did not have it. */ -}}
-{{- define "kernel-gossip.tls" -}}
-{{- with .Values.tls }}{{ .secretName }}{{ end }}
-{{- end }}
-
 {{- /* Returns the scheme of both programs' URLs. */ -}}
 {{- define "kernel-gossip.scheme" -}}
-http{{ if include "kernel-gossip.tls" . }}s{{ end }}
+http{{ if .Values.tls.secretName }}s{{ end }}
 {{- end }}
 
 {{- /* Returns the action of a probe. The kubelet does not verify certificates.
 Usage: include "kernel-gossip.http-get" (list $ "/-/ready" "metrics") */ -}}
 {{- define "kernel-gossip.http-get" -}}
-httpGet: {path: {{ index . 1 }}, port: {{ index . 2 }}{{ if include "kernel-gossip.tls" (index . 0) }}, scheme: HTTPS{{ end }}}
+httpGet: {path: {{ index . 1 }}, port: {{ index . 2 }}{{ if (index . 0).Values.tls.secretName }}, scheme: HTTPS{{ end }}}
 {{- end }}
 
 {{- /* Returns the volume that holds the Secret's files and web.yml, which refers to them. */ -}}
@@ -24,7 +18,7 @@ httpGet: {path: {{ index . 1 }}, port: {{ index . 2 }}{{ if include "kernel-goss
       - configMap: {name: kernel-gossip-web}
       # With these items, the pod's Events report a missing key.
       - secret:
-          name: {{ include "kernel-gossip.tls" . | quote }}
+          name: {{ .Values.tls.secretName | quote }}
           items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: ca.crt}]
 {{- end }}
 
@@ -34,6 +28,6 @@ Usage: include "kernel-gossip.tls-endpoint" (list $ "exporter" $namespace) */ -}
 {{- define "kernel-gossip.tls-endpoint" -}}
 scheme: https
 tlsConfig:
-  ca: {secret: {name: {{ include "kernel-gossip.tls" (index . 0) | quote }}, key: ca.crt}}
+  ca: {secret: {name: {{ (index . 0).Values.tls.secretName | quote }}, key: ca.crt}}
   serverName: kernel-gossip-{{ index . 1 }}.{{ index . 2 }}.svc
 {{- end }}

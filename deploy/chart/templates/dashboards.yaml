@@ -1,4 +1,4 @@
-{{- if or .Values.monitoring.enabled .Values.dashboards.enabled }}
+{{- if include "kernel-gossip.installs" (list . "dashboards") }}
 {{- include "kernel-gossip.require-namespace" (list $ "dashboards.namespace" .Values.dashboards.namespace) }}
 {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
 ---

@@ -1,9 +1,8 @@
-{{- $m := .Values.monitoring }}
 {{- $monitored := list }}
-{{- if and .Values.exporter.enabled (or $m.enabled $m.podMonitor.enabled) }}
+{{- if and .Values.exporter.enabled (include "kernel-gossip.installs" (list . "podMonitor")) }}
 {{- $monitored = append $monitored .Values.exporter.namespace.name }}
 {{- end }}
-{{- if and .Values.operator.enabled (or $m.enabled $m.serviceMonitor.enabled) }}
+{{- if and .Values.operator.enabled (include "kernel-gossip.installs" (list . "serviceMonitor")) }}
 {{- $monitored = append $monitored .Release.Namespace }}
 {{- end }}
 {{- range $namespace := uniq $monitored }}

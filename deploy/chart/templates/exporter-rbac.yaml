@@ -34,8 +34,8 @@ rules:
     resources: [pods]
     verbs: [list]
   {{- end }}
-  {{- if include "kernel-gossip.closed" . }}
-  # To authenticate readers of the page, and to check that they may read pods.
+  {{- if .Values.token.required }}
+  # To authenticate readers of the pages and metrics, and to check their permissions.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]

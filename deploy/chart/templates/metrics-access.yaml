@@ -1,14 +1,13 @@
-{{- if .Values.token.metrics }}
+{{- if include "kernel-gossip.metrics-need-token" . }}
 {{- $namespaces := list .Release.Namespace }}
 {{- if .Values.exporter.enabled }}{{ $namespaces = prepend $namespaces .Values.exporter.namespace.name | uniq }}{{ end }}
-# Scrapers need this role if metrics require a token. The subresource is virtual, so the permission
-# gives access to no object.
+# The role for scrapers. The subresource is virtual, so the permission gives access to no object.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: kernel-gossip-metrics
   labels:
-    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "metrics") | nindent 4 }}
 rules:
   - apiGroups: [kernel-gossip.dev]
     resources: [kernelwhispers/metrics]
@@ -19,7 +18,7 @@ kind: ClusterRoleBinding
 metadata:
   name: kernel-gossip-metrics
   labels:
-    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "metrics") | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kernel-gossip-metrics}
 subjects:
   {{- range $namespaces }}
@@ -33,7 +32,7 @@ metadata:
   name: kernel-gossip-metrics
   namespace: {{ . | quote }}
   labels:
-    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "metrics") | nindent 4 }}
 automountServiceAccountToken: false
 ---
 # PodMonitors and ServiceMonitors can read a token only from a Secret.
@@ -43,7 +42,7 @@ metadata:
   name: kernel-gossip-metrics
   namespace: {{ . | quote }}
   labels:
-    {{- include "kernel-gossip.labels" (list $ "") | nindent 4 }}
+    {{- include "kernel-gossip.labels" (list $ "metrics") | nindent 4 }}
   annotations: {kubernetes.io/service-account.name: kernel-gossip-metrics}
 type: kubernetes.io/service-account-token
 {{- end }}

@@ -6,7 +6,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "kernel-gossip.labels" (list $ "operator") | nindent 4 }}
-  {{- with (.Values.operator.serviceAccount).annotations }}
+  {{- with .Values.operator.serviceAccount.annotations }}
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}

@@ -1,6 +1,6 @@
 {{- if .Values.operator.enabled }}
 {{- $o := .Values.operator }}
-{{- $tls := include "kernel-gossip.tls" . }}
+{{- $tls := .Values.tls.secretName }}
 {{- $args := list "--exporter.token-file=/var/run/secrets/kernel-gossip/token" }}
 {{- if $tls }}
 {{- $args = concat $args (list "--web.config.file=/etc/kernel-gossip-tls/web.yml" "--exporter.ca-file=/etc/kernel-gossip-tls/ca.crt") }}
@@ -11,12 +11,7 @@
 {{- if .Values.token.secretName }}
 {{- $args = append $args "--web.bearer-token-file=/etc/kernel-gossip/token" }}
 {{- end }}
-{{- if include "kernel-gossip.closed" . }}
-{{- $args = append $args "--web.require-token" }}
-{{- if .Values.token.metrics }}
-{{- $args = append $args "--web.require-token-for-metrics" }}
-{{- end }}
-{{- end }}
+{{- $args = concat $args (include "kernel-gossip.token-flags" . | splitList " ") }}
 {{- if ne .Values.exporter.namespace.name "kernel-gossip-node" }}
 {{- $args = append $args (printf "--exporter.namespace=%s" .Values.exporter.namespace.name) }}
 {{- end }}

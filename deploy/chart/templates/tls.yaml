@@ -1,4 +1,4 @@
-{{- if include "kernel-gossip.tls" . }}
+{{- if .Values.tls.secretName }}
 {{- $namespaces := list }}
 {{- if .Values.exporter.enabled }}{{ $namespaces = append $namespaces .Values.exporter.namespace.name }}{{ end }}
 {{- if .Values.operator.enabled }}{{ $namespaces = append $namespaces .Release.Namespace }}{{ end }}

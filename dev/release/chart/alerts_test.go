@@ -21,12 +21,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 )
 
-// beforeAlertSets is the last commit whose chart had only the classic alerts.
-const beforeAlertSets = "dde09d8e"
-
-// addedAlerts are the only alerts that the classic set has gained since then. They report faults of the installation.
-var addedAlerts = []string{"KernelGossipScrapeIntervalTooLong warning", "KernelGossipDelaysNotMeasured warning", "KernelGossipCgroupsHidden warning"}
-
 type rule struct {
 	Record        string            `json:"record,omitempty"`
 	Alert         string            `json:"alert,omitempty"`
@@ -86,80 +80,20 @@ func severities(groups []group) (names []string) {
 	return names
 }
 
-// People route on the names and severities of alerts, so the values of an earlier installation must
-// keep giving the same alerts.
-func TestEarlierValuesKeepTheirAlerts(t *testing.T) {
-	old := released(t, beforeAlertSets)
-	for _, settings := range []string{
-		"monitoring.enabled=true",
-		"monitoring.enabled=true,exporter.profile=lean",
-		"monitoring.prometheusRule.enabled=true,monitoring.prometheusRule.nativeHistograms=true,monitoring.clusterLabel=site",
-	} {
-		before, err := Render(t.Context(), old, set(t, settings))
-		require.NoError(t, err)
-		want := append(severities(groupsOf(t, before["prometheus-rules.yaml"])), addedAlerts...)
-		require.Contains(t, want, "KernelGossipMetricsLieBurn critical")
-		assert.ElementsMatch(t, want, severities(rulesOf(t, settings)), settings)
-	}
-}
+func TestEveryProfileHasTheSameRules(t *testing.T) {
+	defaults := rulesOf(t, "")
+	assert.Subset(t, severities(defaults), []string{"KernelGossipCPULimitHarmful warning", "KernelGossipCPULimitLow info", "KernelGossipMetricsLie info"})
+	assert.NotRegexp(t, `critical|KernelGossipCPUThrottled`, severities(defaults))
 
-func TestAlertsInUpgrades(t *testing.T) {
-	t.Parallel()
-	old := released(t, beforeAlertSets)
-	c := start(t)
-	c.kubectl("", "apply", "--server-side", "-f", filepath.Join(operatorCRDs(t), "monitoring.coreos.com_prometheusrules.yaml"))
-	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=30s")
-	const settings = "--set=monitoring.prometheusRule.enabled=true,crds.install=false,exporter.namespace.name=" + Namespace
-	installed := func() []string {
-		var list struct{ Items []json.RawMessage }
-		require.NoError(t, json.Unmarshal([]byte(c.kubectl("", "-n", Namespace, "get", "prometheusrules", "-o", "json")), &list))
-		var manifests strings.Builder
-		for _, item := range list.Items {
-			fmt.Fprintf(&manifests, "\n---\n%s", item)
-		}
-		return severities(groupsOf(t, manifests.String()))
-	}
-	c.must("install", Release, old, "--create-namespace", settings)
-	classic := append(installed(), addedAlerts...)
-	require.Contains(t, classic, "KernelGossipOOMKilled critical")
-
-	// With --reuse-values, the templates see none of the chart's new defaults.
-	notes := c.must("upgrade", Release, dir, "--reuse-values")
-	assert.ElementsMatch(t, classic, installed())
-	assert.Contains(t, notes, " --set monitoring.alerts.set=workload\n")
-	assert.Contains(t, notes, " --reset-then-reuse-values\n")
-	assert.NotContains(t, notes, "oci://", "a chart does not know its own registry")
-
-	notes = c.must("upgrade", Release, dir, "--reuse-values", "--set=monitoring.alerts.set=workload,monitoring.alerts.disabled.KernelGossipOOMKilled=true")
-	assert.ElementsMatch(t, severities(rulesOf(t, "monitoring.alerts.set=workload")), installed(), "no classic alert is left")
-	assert.NotContains(t, notes, "classic alerts")
-	assert.Contains(t, notes, "The values for KernelGossipOOMKilled have no effect, because the set workload does not have this alert.")
-
-	c.must("upgrade", Release, dir, settings)
-	assert.ElementsMatch(t, classic, installed())
-}
-
-func TestAlertSets(t *testing.T) {
-	records := func(groups []group) (names []string) {
-		for _, g := range groups {
-			for _, r := range g.Rules {
-				names = append(names, r.Record)
-			}
-		}
-		return names
-	}
-	for _, profile := range []string{"full", "lean"} {
-		workload, none := rulesOf(t, "monitoring.alerts.set=workload,exporter.profile="+profile), rulesOf(t, "monitoring.alerts.set=none,exporter.profile="+profile)
-		assert.Subset(t, severities(workload), []string{"KernelGossipCPULimitHarmful warning", "KernelGossipCPULimitLow info"}, profile)
-		assert.NotRegexp(t, `critical|KernelGossipCPUThrottled`, severities(workload), profile)
-		assert.Empty(t, severities(none), profile)
-		assert.Contains(t, records(none), "workload:kernel_gossip_cpu_limit_enough_cores:max7d", "the operator still has its records")
+	for _, profile := range []string{"full", "production", "lean"} {
+		assert.Contains(t, render(t, set(t, "exporter.profile="+profile))["exporter.yaml"], "--profile="+profile)
+		assert.Equal(t, defaults, rulesOf(t, "exporter.profile="+profile), profile)
 	}
 }
 
 // An AlertmanagerConfig routes only the alerts of its own namespace.
-func TestEveryRecommendedWarningHasANamespace(t *testing.T) {
-	for _, r := range alertsOf(rulesOf(t, "monitoring.alerts.set=workload")) {
+func TestEveryWarningHasANamespace(t *testing.T) {
+	for _, r := range alertsOf(rulesOf(t, "")) {
 		isAboutWorkload := strings.Contains(r.Annotations["summary"], ".Labels.namespace")
 		switch {
 		case isAboutWorkload:
@@ -171,10 +105,10 @@ func TestEveryRecommendedWarningHasANamespace(t *testing.T) {
 }
 
 // Users of Kustomize get the same rules as users of the chart.
-func TestKustomizeChoosesASet(t *testing.T) {
+func TestKustomizeGivesTheChartsRules(t *testing.T) {
 	repository, err := filepath.Abs(root)
 	require.NoError(t, err)
-	for name, rules := range map[string]string{"classic": "rules/manifests", "workload": "rules/manifests/by-workload"} {
+	for _, rules := range []string{"rules/manifests", "rules/manifests/by-workload"} {
 		overlay := t.TempDir()
 		kustomization := "resources:\n"
 		for _, dir := range []string{"deploy/manifests", "deploy/monitoring", "dashboards/manifests", rules, "rules/manifests/native-histograms"} {
@@ -187,22 +121,22 @@ func TestKustomizeChoosesASet(t *testing.T) {
 		require.NoError(t, err)
 		manifests, err := built.AsYaml()
 		require.NoError(t, err)
-		ofChart := rulesOf(t, "monitoring.prometheusRule.nativeHistograms=true,monitoring.alerts.set="+name)
+		ofChart := rulesOf(t, "monitoring.prometheusRule.nativeHistograms=true")
 		for _, r := range alertsOf(ofChart) {
 			delete(r.Labels, "namespace") // Only the chart has a release.
 		}
-		assert.Equal(t, ofChart, groupsOf(t, string(manifests)), name)
+		assert.Equal(t, ofChart, groupsOf(t, string(manifests)), rules)
 		assert.Subset(t, slices.Collect(maps.Keys(objects(t, string(manifests)))),
 			[]string{"PodMonitor kernel-gossip-node/kernel-gossip-exporter", "ConfigMap kernel-gossip/kernel-gossip-lying"})
 	}
 }
 
 func TestAlertValues(t *testing.T) {
-	for _, c := range []struct{ set, disabled, overridden string }{
-		{"workload", "KernelGossipWaitingForCPU", "KernelGossipCPULimitHarmful"},
-		{"classic", "KernelGossipPodBirthsFail", "KernelGossipMetricsLieBurn"},
+	for _, c := range []struct{ disabled, overridden string }{
+		{"KernelGossipWaitingForCPU", "KernelGossipCPULimitHarmful"},
+		{"KernelGossipMetricsLie", "KernelGossipDegraded"},
 	} {
-		chosen := "monitoring.clusterLabel=site,monitoring.alerts.set=" + c.set
+		const chosen = "monitoring.clusterLabel=site"
 		want := slices.DeleteFunc(alertsOf(rulesOf(t, chosen)), func(r rule) bool { return r.Alert == c.disabled })
 		for i, r := range want {
 			r.Labels["team"] = "(cluster)" // clusterLabel must not rename this text
@@ -216,7 +150,7 @@ func TestAlertValues(t *testing.T) {
 		}
 		got := rulesOf(t, fmt.Sprintf("%s,%[2]s.disabled.%[3]s=true,%[2]s.disabled.%[4]s=false,%[2]s.overrides.%[4]s.severity=page,%[2]s.overrides.%[4]s.for=1h30m,%[2]s.labels.team=(cluster)",
 			chosen, "monitoring.alerts", c.disabled, c.overridden))
-		assert.Equal(t, want, alertsOf(got), c.set)
+		assert.Equal(t, want, alertsOf(got), c.overridden)
 		for _, g := range got {
 			assert.NotEmpty(t, g.Rules, g.Name)
 			for _, r := range g.Rules {
@@ -239,7 +173,7 @@ func TestOnlyALessSevereAlertIsHidden(t *testing.T) {
 		{"critical", "page", false},
 		{"none", "info", false},
 	} {
-		alerts := alertsOf(rulesOf(t, fmt.Sprintf("monitoring.alerts.set=workload,%[1]sHarmful.severity=%[2]s,%[1]sLow.severity=%[3]s",
+		alerts := alertsOf(rulesOf(t, fmt.Sprintf("%[1]sHarmful.severity=%[2]s,%[1]sLow.severity=%[3]s",
 			"monitoring.alerts.overrides.KernelGossipCPULimit", c.harmful, c.low)))
 		low := alerts[slices.IndexFunc(alerts, func(r rule) bool { return r.Alert == "KernelGossipCPULimitLow" })]
 		assert.Equal(t, c.hidden, strings.Contains(low.Expr, "unless"), "%+v: %s", c, low.Expr)
@@ -248,18 +182,16 @@ func TestOnlyALessSevereAlertIsHidden(t *testing.T) {
 
 func TestInvalidAlertValues(t *testing.T) {
 	for settings, want := range map[string]string{
-		"set=auto":                                          "/monitoring/alerts/set",
-		"disabled.KernelGossipCPU=true":                     `monitoring.alerts.disabled: there is no alert "KernelGossipCPU". The set workload has KernelGossipCPULimitHarmful, `,
-		"overrides.CPULimitHarmful.for=5m":                  `monitoring.alerts.overrides: there is no alert "CPULimitHarmful"`,
-		"overrides.KernelGossipDegraded.for=5":              "/monitoring/alerts/overrides/KernelGossipDegraded/for",
-		"overrides.KernelGossipDegraded.fro=5m":             "'fro' not allowed",
-		"overrides.KernelGossipDegraded.for=5m1h":           "/monitoring/alerts/overrides/KernelGossipDegraded/for",
-		"overrides.KernelGossipSecurityEvent.severity=info": "several rules that differ only in their severity",
-		"labels.severity=info":                              "set monitoring.alerts.overrides.ALERT.severity",
-		"labels.namespace=monitoring":                       "the label namespace says what an alert is about",
-		"set=workload,monitoring.alerts.labels.cluster=a":   "Set it in the external labels of Prometheus",
-		"labels.on-call=a":                                  "on-call",
-		"excludeNamespaces={ci-.*}":                         "/monitoring/alerts/excludeNamespaces/0",
+		"disabled.KernelGossipCPU=true":           "monitoring.alerts.disabled.KernelGossipCPU: there is no such alert. The alerts are KernelGossipCPULimitHarmful, ",
+		"overrides.KernelGossipOOMKilled.for=5m":  "--set monitoring.alerts.overrides.KernelGossipOOMKilled=null",
+		"overrides.KernelGossipDegraded.for=5":    "/monitoring/alerts/overrides/KernelGossipDegraded/for",
+		"overrides.KernelGossipDegraded.fro=5m":   "'fro' not allowed",
+		"overrides.KernelGossipDegraded.for=5m1h": "/monitoring/alerts/overrides/KernelGossipDegraded/for",
+		"labels.severity=info":                    "set monitoring.alerts.overrides.ALERT.severity",
+		"labels.namespace=monitoring":             "the label namespace says what an alert is about",
+		"labels.cluster=a":                        "Set it in the external labels of Prometheus",
+		"labels.on-call=a":                        "on-call",
+		"excludeNamespaces={ci-.*}":               "/monitoring/alerts/excludeNamespaces/0",
 	} {
 		_, err := Render(t.Context(), dir, set(t, "monitoring.enabled=true,monitoring.alerts."+settings))
 		assert.ErrorContains(t, err, want, settings)
@@ -276,11 +208,10 @@ func TestExcludedNamespaces(t *testing.T) {
       - {series: 'kernel_gossip_container_info{%[1]s,workload_kind="Deployment",workload="web"}', values: 1x10}
       - {series: 'kernel_gossip_oom_kills_total{%[1]s}', values: 0+1x10}`, of)
 	}
-	for name, alert := range map[string]string{"classic": "KernelGossipOOMKilled", "workload": "KernelGossipShortOfMemory"} {
-		groups := rulesOf(t, "monitoring.alerts.excludeNamespaces={ci,dev,"+Namespace+"},monitoring.alerts.set="+name)
-		rules, err := yaml.Marshal(map[string][]group{"groups": groups})
-		require.NoError(t, err)
-		test := fmt.Sprintf(`
+	groups := rulesOf(t, "monitoring.alerts.excludeNamespaces={ci,dev,"+Namespace+"}")
+	rules, err := yaml.Marshal(map[string][]group{"groups": groups})
+	require.NoError(t, err)
+	test := fmt.Sprintf(`
 rule_files: [rules.yml]
 tests:
   - interval: 1m
@@ -292,12 +223,11 @@ tests:
       - expr: count by (namespace) (ALERTS{alertname="KernelGossipExporterAbsent"}) # never excluded
         eval_time: 10m
         exp_samples: [{labels: '{namespace=%q}', value: 1}]
-`, &input, alert, Namespace)
-		cmd := exec.CommandContext(t.Context(), promtool, "test", "rules", "test.yml")
-		cmd.Dir = t.TempDir()
-		require.NoError(t, os.WriteFile(filepath.Join(cmd.Dir, "rules.yml"), rules, 0o600))
-		require.NoError(t, os.WriteFile(filepath.Join(cmd.Dir, "test.yml"), []byte(test), 0o600))
-		out, err := program.Combined(cmd)
-		assert.NoError(t, err, "%s: %s", name, out)
-	}
+`, &input, "KernelGossipShortOfMemory", Namespace)
+	cmd := exec.CommandContext(t.Context(), promtool, "test", "rules", "test.yml")
+	cmd.Dir = t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(cmd.Dir, "rules.yml"), rules, 0o600))
+	require.NoError(t, os.WriteFile(filepath.Join(cmd.Dir, "test.yml"), []byte(test), 0o600))
+	out, err := program.Combined(cmd)
+	assert.NoError(t, err, out)
 }

@@ -33,18 +33,15 @@ func TestArgoCD(t *testing.T) {
 	a.checkForeignObjects(nodes)
 	assert.Equal(t, "Active", a.kubectl("", "get", "namespace", Namespace, "-o", "jsonpath={.status.phase}"))
 
-	for i, earlier := range []struct{ commit, syncOption string }{
-		{unprotectedRelease, "ServerSideApply=true"},
-		{releases.Baseline, "ServerSideApply=false"},
-	} {
-		t.Log("an upgrade in shared namespaces from", earlier)
-		earlierVersion := fmt.Sprint("0.0.", i)
-		shared := "shared-" + earlier.commit
-		sharedNodes := "nodes-" + earlier.commit
-		a.publish(checkOut(t, earlier.commit), earlierVersion)
+	const earlierVersion = "0.0.1"
+	a.publish(checkOut(t, releases.Baseline), earlierVersion)
+	for i, syncOption := range []string{"ServerSideApply=true", "ServerSideApply=false"} {
+		t.Log("an upgrade in shared namespaces with", syncOption)
+		shared := fmt.Sprint("shared-", i)
+		sharedNodes := fmt.Sprint("nodes-", i)
 		a.install(
 			"spec.destination.namespace="+shared,
-			"spec.syncPolicy.syncOptions={"+earlier.syncOption+"}",
+			"spec.syncPolicy.syncOptions={"+syncOption+"}",
 			versionField+"="+earlierVersion,
 			valuesField+".exporter.namespace.name="+sharedNodes,
 			valuesField+".priorityClass.value=7")
@@ -52,10 +49,10 @@ func TestArgoCD(t *testing.T) {
 
 		a.update(versionField + "=" + version)
 		assert.Contains(t, a.readExporters("spec.template.spec.containers[0].image"), ":v"+version)
-		a.checkClassesAdmitPods(defaultClass, defaultClass+"-7-never")
+		a.checkClassesAdmitPods(defaultClass + "-7-never")
 
 		a.update(valuesField + ".priorityClass.value=8")
-		a.checkClassesAdmitPods(defaultClass, defaultClass+"-8-never")
+		a.checkClassesAdmitPods(defaultClass + "-8-never")
 
 		a.update(valuesField+".exporter.enabled=false", valuesField+".namespace.create=false", valuesField+".crds.install=false")
 		assert.Empty(t, a.readExporters("metadata.name"))

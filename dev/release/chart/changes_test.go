@@ -9,6 +9,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 const defaultClass = "kernel-gossip-exporter"
@@ -33,69 +35,24 @@ func (c cluster) checkClassesAdmitPods(classes ...string) {
 	}
 }
 
-// With a custom value, one release kept the default name, and the next release added a suffix.
-func TestPriorityClassKeepsItsReleasedNames(t *testing.T) {
-	t.Parallel()
-	c := start(t)
-	const (
-		custom      = "--set=priorityClass.value=7"
-		suffixed    = defaultClass + "-7-never"
-		firstSuffix = "e7185f16"
-	)
-
-	for commit, names := range map[string][]string{unprotectedRelease: {defaultClass}, firstSuffix: {defaultClass, suffixed}} {
-		c.must("install", Release, released(t, commit), "--create-namespace", withoutCRDs, custom)
-		used := c.readExporters("spec.template.spec.priorityClassName")
-		for range 2 {
-			c.must("upgrade", Release, dir, "--reset-then-reuse-values")
-
-			c.checkClassesAdmitPods(names...)
-			assert.Equal(t, used, c.readExporters("spec.template.spec.priorityClassName"), commit)
-		}
-		c.must("uninstall", Release)
-	}
-
-	c.must("install", Release, dir, withoutCRDs, custom)
-	c.checkClassesAdmitPods(defaultClass, suffixed)
-	c.must("uninstall", Release)
-
-	c.kubectl(render(t, set(t, "priorityClass.value=7"))["priority-class.yaml"], "create", "-f", "-")
-	c.checkClassesAdmitPods(defaultClass, suffixed)
-
-	// The classes now belong to someone else, so the chart must neither adopt nor delete them.
-	c.must("install", Release, dir, withoutCRDs, "--set=priorityClass.value=8")
-	c.must("uninstall", Release)
-	c.checkClassesAdmitPods(defaultClass, suffixed)
-}
-
-func TestOwnPriorityClassIsNeverRecreated(t *testing.T) {
-	out := render(t, set(t, "priorityClass.name=shared,priorityClass.value=7"))["priority-class.yaml"]
-
-	assert.Len(t, objects(t, out), 1)
-	assert.NotContains(t, strings.ToLower(out), "force")
-}
-
 func TestPriorityClassCanBeChanged(t *testing.T) {
 	t.Parallel()
 	c := start(t)
 	const class = defaultClass
-	c.must("install", Release, released(t, unprotectedRelease), "--create-namespace", withoutCRDs, "--set=priorityClass.value=7,operator.priorityClassName="+class)
+	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", withoutCRDs, "--set=priorityClass.value=7,operator.priorityClassName="+class)
 
-	const original = class + " 7 Never"
-	for _, step := range []struct{ set, name, settings, otherClass string }{
-		{"image.tag=v2", class, "7 Never", ""},
-		{"priorityClass.value=1000000", class + "-1000000-never", "1000000 Never", original},
-		{"image.tag=v3", class + "-1000000-never", "1000000 Never", original},
-		{"priorityClass.preemptionPolicy=PreemptLowerPriority", class + "-1000000-preemptlowerpriority", "1000000 PreemptLowerPriority", original},
-		{"priorityClass.value=-1,priorityClass.preemptionPolicy=Never", class + "--1-never", "-1 Never", original},
-		{"priorityClass.value=7", class, "7 Never", ""},
-		{"priorityClass.value=0,priorityClass.name=own,operator.priorityClassName=own", "own", "0 Never", ""},
+	for _, step := range []struct{ set, name, settings string }{
+		{"priorityClass.value=1000000", class + "-1000000-never", "1000000 Never"}, // The release's class with the plain name has the value 7.
+		{"image.tag=v2", class, "1000000 Never"},
+		{"priorityClass.preemptionPolicy=PreemptLowerPriority", class + "-1000000-preemptlowerpriority", "1000000 PreemptLowerPriority"},
+		{"priorityClass.value=-1,priorityClass.preemptionPolicy=Never", class + "--1-never", "-1 Never"},
+		{"priorityClass.value=0,priorityClass.name=own,operator.priorityClassName=own", "own", "0 Never"},
 	} {
 		require.NoError(t, c.change(step.set))
 
 		classes := c.kubectl("", "get", "priorityclasses", "-l", "app.kubernetes.io/part-of", "-o", "jsonpath={range .items[*]}{.metadata.name} {.value} {.preemptionPolicy} {end}")
 		used := c.kubectl("", "get", "daemonsets,deployments", "-A", "-o", "jsonpath={.items[*].spec.template.spec.priorityClassName}")
-		assert.Equal(t, strings.Fields(step.otherClass+" "+step.name+" "+step.settings), strings.Fields(classes), step.set)
+		assert.Equal(t, strings.Fields(step.name+" "+step.settings), strings.Fields(classes), step.set)
 		assert.Equal(t, step.name+" "+step.name, used, step.set)
 	}
 
@@ -113,7 +70,7 @@ func TestValuesCanBeChanged(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "values.yaml")
 	require.NoError(t, os.WriteFile(file, text, 0o600))
 
-	c.must("install", Release, dir, "--create-namespace", withoutCRDs, "--set=exporter.enabled=false,token.metrics=true")
+	c.must("install", Release, dir, "--create-namespace", withoutCRDs, "--set=exporter.enabled=false")
 	c.must("upgrade", Release, dir, withoutCRDs, "--reset-values")
 	c.must("upgrade", Release, dir, withoutCRDs, "--values", file)
 	c.addForeignObjects(Namespace, nodes)
@@ -131,7 +88,7 @@ func TestValuesCanBeChanged(t *testing.T) {
 		{"exporter.seccompProfile.type=RuntimeDefault,operator.otlp.enabled=false,commonLabels.team=other," + reporter + "default", nodes},
 		{"exporter.namespace.name=new,dashboards.namespace=new," + reporter + "new", "new"},
 		{"exporter.namespace.name=" + Namespace, Namespace},
-		{"operator.enabled=false,token.required=auto", Namespace},
+		{"operator.enabled=false", Namespace},
 		{"exporter.namespace.name=" + nodes, nodes},
 		{"exporter.namespace.create=false", nodes},
 	} {

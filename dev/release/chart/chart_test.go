@@ -118,6 +118,11 @@ func TestSchema(t *testing.T) {
 		{"/operator/resize/coolDown", values{"operator": values{"resize": values{"coolDown": "soon"}}}},
 		{"/networkPolicy/from", values{"networkPolicy": values{"from": []any{}}}},
 		{"/monitoring/podMonitor/interval", values{"monitoring": values{"podMonitor": values{"interval": "fast"}}}},
+		{"20s is longer than the interval of 15s", set(t, "monitoring.enabled=true,monitoring.podMonitor.scrapeTimeout=20s")},
+		{"token.required=auto no longer exists", set(t, "token.required=auto")},
+		{"--set monitoring.alerts.set=null", set(t, "monitoring.alerts.set=workload")},
+		{"Check your routes and silences", set(t, "monitoring.alerts.set=classic")},
+		{",monitoring.alerts.disabled.KernelGossipCPULimitHarmful=true,", set(t, "monitoring.alerts.set=none")},
 		{"/operator/extraEnv/0", values{"operator": values{"extraEnv": []any{values{"HTTPS_PROXY": "proxy"}}}}},
 		{"/exporter/extraVolumeMounts/0", values{"exporter": values{"extraVolumeMounts": []any{values{"name": "ca"}}}}},
 		{"another value of the chart sets --web.config.file", set(t, "tls.secretName=tls,exporter.extraArgs={--web.config.file=/web.yml}")},
@@ -160,6 +165,8 @@ func TestDocumented(t *testing.T) {
 		for key, p := range properties {
 			switch sub, there := v[key]; {
 			case path == "" && (key == "global" || key == "enabled"), path == ".exporter.seLinuxOptions", path == ".exporter.resources", path == ".operator.resources":
+			case isRemoved(p):
+				assert.False(t, there, "%s.%s: removed, but in values.yaml", path, key)
 			case !there:
 				t.Errorf("%s.%s: not in values.yaml", path, key)
 			default:
@@ -241,6 +248,14 @@ func TestRender(t *testing.T) {
 		assert.Equal(t, []relabeling{{Action: "replace"}}, exporter.Relabelings, "the API server must not add an action")
 		assert.Equal(t, []relabeling{{Action: "replace", Regex: "a"}}, exporter.MetricRelabelings)
 		assert.Equal(t, []relabeling{{Action: "drop", Regex: "b"}}, operator.MetricRelabelings)
+	})
+	t.Run("settings of the PodMonitor", func(t *testing.T) {
+		const podMonitor = ",monitoring.podMonitor."
+		out := render(t, set(t, "monitoring.enabled=true"+podMonitor+"scrapeTimeout=15s"+podMonitor+"sampleLimit=2000000"+podMonitor+"relabelings[0].regex=a"))
+		exporter, _ := endpoints(t, out)
+		assert.Equal(t, []relabeling{{Action: "replace"}, {Action: "replace", Regex: "a"}}, exporter.Relabelings, "the chart's own relabeling stays")
+		assert.Contains(t, out["monitors.yaml"], "\n      scrapeTimeout: \"15s\"\n")
+		assert.Contains(t, out["monitors.yaml"], "\n  sampleLimit: 2000000\n")
 	})
 	t.Run("a parent chart's condition", func(t *testing.T) {
 		assert.Equal(t, render(t, nil), render(t, set(t, "enabled=true")))

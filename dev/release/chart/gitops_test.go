@@ -2,27 +2,12 @@ package chart
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"helm.sh/helm/v4/pkg/chart/v2/loader"
-	"sigs.k8s.io/yaml"
 )
-
-const recommendedFile = "values-recommended.yaml"
-
-func readRecommended(t *testing.T) values {
-	t.Helper()
-	text, err := os.ReadFile(dir + "/" + recommendedFile)
-	require.NoError(t, err)
-
-	var recommended values
-	require.NoError(t, yaml.Unmarshal(text, &recommended))
-	return recommended
-}
 
 // example returns the objects in the YAML block below a heading of the production checklist.
 func example(t *testing.T, heading string) map[string]any {
@@ -37,13 +22,12 @@ func example(t *testing.T, heading string) map[string]any {
 // checkProduction renders values without a cluster, and checks what the checklist asks for.
 func checkProduction(t *testing.T, v values) {
 	t.Helper()
-	out := render(t, v)
+	out := renderWith(t, v, monitoringAPIs...)
 	assert.Contains(t, out["exporter.yaml"], "--profile=production")
 	assert.Contains(t, out["exporter.yaml"], "pool: canary")
 	assert.Contains(t, out["exporter.yaml"], "--web.require-token")
 	assert.Contains(t, out["operator.yaml"], "--web.require-token")
 	assert.Contains(t, out["prometheus-rules.yaml"], "alert: KernelGossipCPULimitHarmful")
-	assert.NotContains(t, out["prometheus-rules.yaml"], "alert: KernelGossipMetricsLie")
 	assert.Contains(t, out["monitors.yaml"], "kind: PodMonitor")
 	assert.Contains(t, out["network-policy.yaml"], "kubernetes.io/metadata.name: monitoring")
 	assert.Contains(t, out["namespaces.yaml"], "kustomize.toolkit.fluxcd.io/prune: disabled")
@@ -58,20 +42,10 @@ func checkReportersAreNamed(t *testing.T, rendered map[string]string) {
 	}
 }
 
-func TestGuidesLetNoWholeNamespaceReport(t *testing.T) {
-	pages, err := filepath.Glob(root + "/docs/*.md")
-	require.NoError(t, err)
-
-	checked := 0
-	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		require.NoError(t, err)
-		for _, option := range regexp.MustCompile("--set '?(token\\.[^'`\\s]+)").FindAllSubmatch(text, -1) {
-			checkReportersAreNamed(t, render(t, set(t, string(option[1]))))
-			checked++
-		}
-	}
-	assert.Positive(t, checked)
+func TestArgoCDExample(t *testing.T) {
+	var documented application
+	decode(t, readApplication(t), &documented)
+	checkProduction(t, documented.Spec.Source.Helm.ValuesObject)
 }
 
 func TestFluxExample(t *testing.T) {
@@ -88,5 +62,4 @@ func TestFluxExample(t *testing.T) {
 	assert.Contains(t, all, "Namespace /"+Namespace)
 	assert.True(t, release.Spec.Install.DisableWait && release.Spec.Upgrade.DisableWait, "Flux would wait for the exporter of an unavailable node")
 	checkProduction(t, release.Spec.Values)
-	assert.Equal(t, release.Spec.Values, loader.MergeMaps(release.Spec.Values, readRecommended(t)), "the example repeats %s", recommendedFile)
 }

@@ -32,15 +32,14 @@ func TestHelm3(t *testing.T) {
 	c := start(t)
 	c.binary = binary
 	c.addMonitoringCRDs()
-	const recommended = "--values=" + dir + "/" + recommendedFile
 
 	t.Log("an upgrade from the baseline, and its rollback")
-	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", recommended, "--set=priorityClass.value=7")
+	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", "--set=monitoring.enabled=true,priorityClass.value=7")
 	c.addForeignObjects(Namespace, nodes)
 	installed := c.listWorkloads()
 
 	c.must("upgrade", Release, dir, "--reset-then-reuse-values")
-	c.checkClassesAdmitPods(defaultClass, defaultClass+"-7-never")
+	c.checkClassesAdmitPods(defaultClass + "-7-never")
 	assert.Contains(t, c.readExporters("spec.template.spec.containers[0].args"), "--web.require-token")
 
 	c.must("rollback", Release)
@@ -49,7 +48,7 @@ func TestHelm3(t *testing.T) {
 	c.checkForeignObjects(Namespace, nodes)
 
 	t.Log("a new installation, and the rollback of each change that drops a namespace")
-	c.must("install", Release, dir, recommended, withoutCRDs)
+	c.must("install", Release, dir, withoutCRDs)
 	c.kubectl("", "label", "namespace", nodes, "team=platform")
 	for _, settings := range []string{
 		"exporter.enabled=false",

@@ -122,7 +122,7 @@ func TestLife(t *testing.T) {
 	c := start(t)
 	const crd = "crd/kernelwhispers.kernel-gossip.dev"
 
-	c.must("install", Release, released(t, releases.Baseline), "--create-namespace")
+	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", "--set=token.required=false")
 	c.kubectl("", "wait", crd, "--for=condition=Established", "--timeout=30s")
 	c.kubectl("", "create", "namespace", "shop")
 	c.kubectl(`apiVersion: kernel-gossip.dev/v1alpha1
@@ -134,11 +134,14 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 	requiresToken := func() bool {
 		args := c.kubectl("", "get", "-A", "-l", "app.kubernetes.io/part-of=kernel-gossip", "daemonset,deployment", "-o", "jsonpath={.items[*].spec.template.spec.containers[0].args}")
 		n := strings.Count(args, "--web.require-token")
-		require.Contains(t, []int{0, 2}, n, "both or none: %s", args)
-		return n == 2
+		require.Contains(t, []int{0, 4}, n, "both flags of both programs, or none: %s", args)
+		return n > 0
 	}
-	c.must("upgrade", Release, dir)
-	assert.True(t, requiresToken(), "the baseline required tokens")
+	notes := c.must("upgrade", Release, dir)
+	assert.False(t, requiresToken(), "an upgrade keeps the user's own value")
+	assert.Contains(t, notes, "--set token.required=true")
+	c.must("upgrade", Release, dir, "--reset-values")
+	assert.True(t, requiresToken())
 	assert.Equal(t, "web-0", c.kubectl("", "-n", "shop", "get", "kw", "web-0-kw", "-o", "jsonpath={.spec.podName}"))
 
 	generation := func() string {
@@ -162,16 +165,6 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 		c.kubectl(`{"apiVersion":"v1","kind":"Namespace","metadata":{"name":"kernel-gossip-node"},"spec":{"finalizers":[]}}`,
 			"replace", "--raw", "/api/v1/namespaces/kernel-gossip-node/finalize", "-f", "-")
 	}
-	deleteNamespace()
-	c.must("install", Release, dir)
-	assert.True(t, requiresToken(), "a new installation requires tokens")
-	c.must("upgrade", Release, dir)
-	assert.True(t, requiresToken(), "an upgrade keeps requiring tokens")
-	c.must("upgrade", Release, dir, "--set", "token.required=false")
-	assert.False(t, requiresToken())
-	c.must("upgrade", Release, dir, "--reset-values")
-	assert.False(t, requiresToken(), "an upgrade keeps tokens optional")
-	c.must("uninstall", Release)
 
 	t.Run("into namespaces that were created for Secrets", func(t *testing.T) {
 		const hint = "pod-security.kubernetes.io/enforce=privileged"

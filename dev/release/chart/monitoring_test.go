@@ -2,15 +2,16 @@ package chart
 
 import (
 	"encoding/json"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
 )
 
 // operatorModule is the Go module that contains the CRDs of the Prometheus operator.
@@ -69,14 +70,14 @@ func TestPrometheusOperator(t *testing.T) {
 	c := start(t)
 	upgrade := func(set string) string {
 		t.Helper()
-		return c.must("upgrade", "--install", Release, dir, "--create-namespace", "--set", set)
+		return c.must("upgrade", "--install", Release, dir, "--create-namespace", "--reset-values", "--set", set)
 	}
 	label := func(kind, namespace string) string {
 		return c.kubectl("", "-n", namespace, "get", kind, "-o", "jsonpath={.items[*].metadata.labels.release}")
 	}
 
 	for option, fix := range map[string]string{
-		"--values=" + dir + "/values-recommended.yaml":                     "monitoring.enabled=false",
+		"--set=monitoring.enabled=true":                                    "monitoring.enabled=false",
 		"--set=monitoring.prometheusRule.enabled=true":                     "monitoring.prometheusRule.enabled=false",
 		"--set=monitoring.enabled=true,monitoring.podMonitor.enabled=true": "monitoring.enabled=false,monitoring.podMonitor.enabled=false",
 	} {
@@ -86,34 +87,29 @@ func TestPrometheusOperator(t *testing.T) {
 		c.must("install", Release, dir, "--dry-run=server", option, "--set", fix)
 		assert.Contains(t, c.must("template", Release, dir, option), "kind: PrometheusRule", "helm template does not depend on the cluster")
 	}
-	notes := upgrade("monitoring.enabled=false")
+	notes := upgrade("")
 	assert.Contains(t, notes, "does not configure Prometheus to scrape the exporters")
-	assert.Contains(t, notes, "--reset-then-reuse-values --set exporter.profile=production\n", "monitors would fail without their CRDs")
+	assert.NotContains(t, notes, "--set monitoring.", "monitors would fail without their CRDs")
 
 	c.kubectl("", "apply", "--server-side", "-f", operatorCRDs(t))
 	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=30s")
+	assert.Contains(t, upgrade("monitoring.enabled=false"), "--set monitoring.enabled=true\n")
 
-	command := regexp.MustCompile(`helm (upgrade .* --set .*)`).FindStringSubmatch(upgrade("monitoring.enabled=false"))
-	require.NotNil(t, command)
-	assert.NotContains(t, c.must(strings.Fields(strings.Replace(command[1], "CHART", dir, 1))...), "recommended values")
-	recommended, err := os.ReadFile(dir + "/values-recommended.yaml")
-	require.NoError(t, err)
-	assert.YAMLEq(t, string(recommended), c.must("get", "values", Release, "--output=yaml"))
-
-	notes = upgrade("monitoring.enabled=true")
+	notes = upgrade("")
 	assert.Contains(t, notes, "No Prometheus object was found")
 	assert.Contains(t, notes, "--set operator.prometheus.url=http://HOST:PORT")
-	assert.Contains(t, upgrade("monitoring.enabled=true,monitoring.podMonitor.interval=1m30s"), "The scrape interval of 1m30s is too long")
-	assert.NotContains(t, upgrade("monitoring.enabled=true,monitoring.podMonitor.interval=60000ms"), "scrape interval")
+	assert.Contains(t, upgrade("monitoring.podMonitor.interval=1m30s"), "The scrape interval of 1m30s is too long")
+	assert.NotContains(t, upgrade("monitoring.podMonitor.interval=60000ms"), "scrape interval")
 
 	// The CRDs accept the monitors and rules with all optional fields.
 	out := render(t, set(t, "monitoring.enabled=true,tls.secretName=tls,monitoring.podMonitor.metricRelabelings[0].action=drop,"+
-		"monitoring.alerts.set=workload,monitoring.alerts.overrides.KernelGossipDegraded.for=1d12h,monitoring.alerts.labels.team=a"))
+		"monitoring.podMonitor.scrapeTimeout=5s,monitoring.podMonitor.sampleLimit=9,monitoring.podMonitor.relabelings[0].targetLabel=a,"+
+		"monitoring.alerts.overrides.KernelGossipDegraded.for=1d12h,monitoring.alerts.labels.team=a"))
 	c.kubectl(out["monitors.yaml"]+"---\n"+out["prometheus-rules.yaml"], "apply", "--server-side", "--force-conflicts", "--dry-run=server", "--validate=strict", "-f", "-")
 
 	c.kubectl("", "create", "namespace", "monitoring")
 	c.kubectl(kubePrometheusStack, "apply", "-f", "-")
-	notes = upgrade("monitoring.enabled=true")
+	notes = upgrade("")
 	assert.NotContains(t, notes, "Prometheus does not read")
 	assert.NotContains(t, notes, "No Prometheus object")
 	assert.NotContains(t, notes, "operator.prometheus.url")
@@ -131,18 +127,18 @@ func TestPrometheusOperator(t *testing.T) {
 	}
 	assert.Equal(t, "kernel-gossip-node/kernel-gossip-exporter ", reporters())
 	c.kubectl(alertmanager, "apply", "-f", "-")
-	upgrade("monitoring.enabled=true")
+	upgrade("")
 	assert.Equal(t, "kernel-gossip-node/kernel-gossip-exporter monitoring/kube-prometheus-stack-alertmanager ", reporters())
-	upgrade("monitoring.enabled=true,token.reporters[0].namespace=ops")
+	upgrade("token.reporters[0].namespace=ops")
 	assert.Equal(t, "kernel-gossip-node/kernel-gossip-exporter /system:serviceaccounts:ops ", reporters(), "an explicit value overrides the detected one")
 
-	notes = upgrade("monitoring.enabled=true,monitoring.labels.release=other")
+	notes = upgrade("monitoring.labels.release=other")
 	assert.Equal(t, "other", label("podmonitor", "kernel-gossip-node"), "an explicit value overrides the detected one")
-	assert.Contains(t, notes, "monitoring/kube-prometheus-stack-prometheus selects each PodMonitor with the label release=kube-prometheus-stack: --set monitoring.labels.release=kube-prometheus-stack")
+	assert.Contains(t, notes, "monitoring/kube-prometheus-stack-prometheus selects each PodMonitor with the label release=kube-prometheus-stack: --set-string 'monitoring.labels.release=kube-prometheus-stack'")
 
 	c.kubectl("", "-n", "monitoring", "patch", "prometheus", "kube-prometheus-stack-prometheus", "--type=merge", "-p",
 		`{"spec":{"podMonitorSelector":null,"ruleNamespaceSelector":{"matchLabels":{"team":"a"}}}}`)
-	notes = upgrade("monitoring.enabled=true")
+	notes = upgrade("")
 	assert.Contains(t, notes, "selects no PodMonitor")
 	assert.Contains(t, notes, `reads each PrometheusRule of namespaces that match {"matchLabels":{"team":"a"}}`)
 
@@ -154,7 +150,7 @@ func TestPrometheusOperator(t *testing.T) {
 	assert.NotContains(t, notes, "NetworkPolicy")
 	c.kubectl("", "-n", "monitoring", "patch", "prometheus", "kube-prometheus-stack-prometheus", "--type=merge", "-p",
 		`{"metadata":{"labels":{"app.kubernetes.io/part-of":"kube-prometheus"}},"spec":{"serviceAccountName":"prometheus-k8s"}}`)
-	notes = upgrade("monitoring.enabled=true")
+	notes = upgrade("")
 	assert.Equal(t, "prometheus-k8s prometheus-k8s", subjects())
 	assert.Contains(t, notes, "a NetworkPolicy of kube-prometheus blocks")
 	assert.Regexp(t, `helm upgrade \S+ \S+ --version \d`, notes)
@@ -165,18 +161,93 @@ func TestPrometheusOperator(t *testing.T) {
 		"podMonitorSelector":{"matchExpressions":[{"key":"openshift.io/user-monitoring","operator":"NotIn","values":["false"]}]},
 		"podMonitorNamespaceSelector":{"matchExpressions":[{"key":"openshift.io/cluster-monitoring","operator":"NotIn","values":["true"]}]},
 		"ruleNamespaceSelector":{"matchLabels":null},"overrideHonorLabels":true,"enforcedNamespaceLabel":"namespace"}}`)
-	notes = upgrade("monitoring.enabled=true")
+	notes = upgrade("")
 	assert.NotContains(t, notes, "Prometheus does not read")
 	assert.Contains(t, notes, "monitoring/kube-prometheus-stack-prometheus replaces the namespaces of the measured containers")
+
+	// Exclusions lift enforcedNamespaceLabel.
+	enforce := func(exclusions []string) {
+		c.kubectl("", "-n", "monitoring", "patch", "prometheus", "kube-prometheus-stack-prometheus", "--type=merge", "-p",
+			`{"spec":{"overrideHonorLabels":null,"excludedFromEnforcement":[`+strings.Join(exclusions, ",")+`]}}`)
+	}
+	enforce(nil)
+	exclusions := regexp.MustCompile(`\{"namespace".*\}`).FindAllString(upgrade(""), -1)
+	require.Len(t, exclusions, 3)
+	enforce(exclusions)
+	assert.NotContains(t, upgrade(""), "replaces the namespaces")
 
 	// If there are several Prometheus objects, the chart does not guess which one to use.
 	c.kubectl("", "create", "namespace", "tenant")
 	c.kubectl(strings.Replace(kubePrometheusStack, "namespace: monitoring", "namespace: tenant", 1), "apply", "-f", "-")
-	notes = upgrade("monitoring.enabled=true")
+	notes = upgrade("")
 	assert.NotContains(t, arguments(), "--prometheus.url")
 	assert.Contains(t, notes, "--set operator.prometheus.url=http://prometheus-operated.monitoring.svc:9090\n")
-	notes = upgrade("monitoring.enabled=true,operator.prometheus.url=https://thanos:10902,operator.prometheus.httpConfig.http_headers.X-Scope-OrgID.values={team}")
+	notes = upgrade("operator.prometheus.url=https://thanos:10902,operator.prometheus.httpConfig.http_headers.X-Scope-OrgID.values={team}")
 	assert.NotContains(t, notes, "operator.prometheus.url")
 	assert.Contains(t, arguments(), "--prometheus.http-config=/etc/kernel-gossip-prometheus/http_config.yml")
 	assert.Contains(t, c.kubectl("", "-n", Namespace, "get", "secret", "kernel-gossip-operator-prometheus", "-o", `go-template={{index .data "http_config.yml" | base64decode}}`), "X-Scope-OrgID")
+}
+
+// monitoringAPIs are the kinds that Helm and Argo CD find in a cluster with the Prometheus Operator.
+var monitoringAPIs = []string{
+	"monitoring.coreos.com/v1", "monitoring.coreos.com/v1/PodMonitor", "monitoring.coreos.com/v1/ServiceMonitor", "monitoring.coreos.com/v1/PrometheusRule",
+}
+
+// renderWith is like helm template --api-versions.
+func renderWith(t *testing.T, v values, apis ...string) map[string]string {
+	t.Helper()
+	chart, err := loader.LoadDir(dir)
+	require.NoError(t, err)
+	out, err := renderInto(t.Context(), chart, Namespace, v, apis...)
+	require.NoError(t, err)
+	return out
+}
+
+func TestMonitoringFollowsTheCRDs(t *testing.T) {
+	all := []string{"PodMonitor", "ServiceMonitor", "PrometheusRule", "ConfigMap"}
+	for name, c := range map[string]struct {
+		settings   string
+		apis, want []string
+	}{
+		"without the CRDs":   {},
+		"with the CRDs":      {apis: monitoringAPIs, want: all},
+		"with their group":   {apis: monitoringAPIs[:1], want: all},
+		"with one CRD":       {apis: monitoringAPIs[:2], want: all[:1]},
+		"enabled":            {settings: "monitoring.enabled=true", want: all},
+		"disabled":           {settings: "monitoring.enabled=false", apis: monitoringAPIs},
+		"only one part":      {settings: "monitoring.enabled=false,monitoring.podMonitor.enabled=true", apis: monitoringAPIs, want: all[:1]},
+		"without dashboards": {settings: "dashboards.enabled=false", apis: monitoringAPIs, want: all[:3]},
+	} {
+		out := renderWith(t, set(t, c.settings), c.apis...)
+		monitoring := out["monitors.yaml"] + out["prometheus-rules.yaml"] + out["dashboards.yaml"]
+		for _, kind := range all {
+			assert.Equal(t, slices.Contains(c.want, kind), strings.Contains(monitoring, "\nkind: "+kind+"\n"), "%s: %s", name, kind)
+		}
+	}
+}
+
+func TestPrintedLabelsCanBePasted(t *testing.T) {
+	t.Parallel()
+	c := start(t)
+	c.addMonitoringCRDs()
+	c.addCRDs(operatorCRDs(t), "monitoring.coreos.com_prometheuses.yaml")
+	c.kubectl("", "create", "namespace", "monitoring")
+	c.kubectl(strings.ReplaceAll(kubePrometheusStack, "release: kube-prometheus-stack", `app.kubernetes.io/name: stack, scrape: "true"`), "apply", "-f", "-")
+	const selector = "app.kubernetes.io/name=stack,scrape=true,team=payments"
+	listMonitors := func() []string {
+		return strings.Fields(c.kubectl("", "get", "-A", "podmonitors,servicemonitors", "-l", selector, "-o", "name"))
+	}
+
+	c.must("install", Release, dir, "--create-namespace", withoutCRDs, "--set=monitoring.labels.team=payments")
+	assert.Len(t, listMonitors(), 2, "the user's label is added to the detected labels")
+
+	notes := c.must("upgrade", Release, dir, "--reset-then-reuse-values", `--set=monitoring.labels.app\.kubernetes\.io/name=other,monitoring.labels.scrape=no`)
+	assert.Empty(t, listMonitors())
+
+	command := []string{"upgrade", Release, dir, "--reset-then-reuse-values"}
+	for _, option := range regexp.MustCompile(`(--set\S*) '(monitoring\.labels.*)'`).FindAllStringSubmatch(notes, -1) {
+		command = append(command, option[1:]...)
+	}
+	assert.NotContains(t, c.must(command...), "Prometheus does not read")
+	assert.Len(t, listMonitors(), 2)
 }

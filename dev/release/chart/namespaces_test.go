@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 const (
 	nodes = "kernel-gossip-node"
-	// unprotectedRelease is the last release whose chart deleted its namespaces.
-	unprotectedRelease = "5b761a8b"
 	// withoutCRDs makes Helm several times faster.
 	withoutCRDs = "--set=crds.install=false"
 )
@@ -50,7 +50,7 @@ func (c cluster) listWorkloads() string {
 func TestHelmSparesForeignObjects(t *testing.T) {
 	t.Parallel()
 	c := start(t)
-	earlier := released(t, unprotectedRelease)
+	earlier := released(t, releases.Baseline)
 
 	c.must("install", Release, earlier, "--create-namespace", withoutCRDs)
 	c.addForeignObjects(Namespace, nodes)
@@ -69,7 +69,7 @@ func TestHelmSparesForeignObjects(t *testing.T) {
 	}
 	assert.Empty(t, c.listWorkloads())
 
-	// With these values, the first upgrade no longer asks for a namespace that is not yet protected.
+	// With these values, an upgrade no longer asks for the namespace.
 	for namespace, value := range map[string]string{
 		"disabled":  "exporter.enabled=false",
 		"moved":     "exporter.namespace.name=elsewhere",

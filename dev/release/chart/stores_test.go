@@ -29,9 +29,9 @@ func TestClusterLabelIsRenamedEverywhere(t *testing.T) {
 // An alert's labels lack the external labels, by which a central store tells the clusters apart.
 func TestLinksCanUseTheExternalClusterLabel(t *testing.T) {
 	for settings, want := range map[string]string{
-		"monitoring.alerts.set=workload":                                            "?var-cluster={{ .Labels.cluster | urlquery }}&",
-		"monitoring.alerts.set=workload,monitoring.alerts.linkExternalCluster=true": "?var-cluster={{ .ExternalLabels.cluster | urlquery }}&",
-		"monitoring.clusterLabel=site,monitoring.alerts.linkExternalCluster=true":   "?var-cluster={{ .ExternalLabels.site | urlquery }}&",
+		"": "?var-cluster={{ .Labels.cluster | urlquery }}&",
+		"monitoring.alerts.linkExternalCluster=true":                              "?var-cluster={{ .ExternalLabels.cluster | urlquery }}&",
+		"monitoring.clusterLabel=site,monitoring.alerts.linkExternalCluster=true": "?var-cluster={{ .ExternalLabels.site | urlquery }}&",
 	} {
 		var links []string
 		for _, g := range rulesOf(t, settings) {
@@ -48,24 +48,6 @@ func TestLinksCanUseTheExternalClusterLabel(t *testing.T) {
 			assert.NotContains(t, strings.ReplaceAll(link, want, ""), ".ExternalLabels", "the link's other labels are the alert's own")
 		}
 	}
-}
-
-func TestLeanProfile(t *testing.T) {
-	const longRecord = "record: container:kernel_gossip_cpu_throttled_periods:ratio_rate3d"
-	full, lean := render(t, set(t, "monitoring.enabled=true")), render(t, set(t, "monitoring.enabled=true,exporter.profile=lean"))
-	assert.NotContains(t, full["exporter.yaml"], "--profile")
-	assert.Contains(t, lean["exporter.yaml"], "--profile=lean")
-	assert.Contains(t, full["prometheus-rules.yaml"], longRecord)
-	assert.NotContains(t, lean["prometheus-rules.yaml"], longRecord)
-	for _, same := range []string{"name: kernel-gossip-cpu\n", "alert: "} {
-		assert.Equal(t, strings.Count(full["prometheus-rules.yaml"], same), strings.Count(lean["prometheus-rules.yaml"], same), same)
-	}
-}
-
-func TestProductionProfile(t *testing.T) {
-	full, production := render(t, set(t, "monitoring.enabled=true")), render(t, set(t, "monitoring.enabled=true,exporter.profile=production"))
-	assert.Contains(t, production["exporter.yaml"], "--profile=production")
-	assert.Equal(t, full["prometheus-rules.yaml"], production["prometheus-rules.yaml"])
 }
 
 // vmalert rejects the rules for native histograms, so the chart adds them only where they are needed.

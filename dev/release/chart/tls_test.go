@@ -71,7 +71,7 @@ func TestTLS(t *testing.T) {
 		"kernel-gossip/" + secretName:      {"tls.crt": string(operatorCert), "tls.key": string(operatorKey), "ca.crt": ca},
 	}
 
-	out := render(t, set(t, "monitoring.enabled=true,tls.secretName="+secretName))
+	out := render(t, set(t, "monitoring.enabled=true,token.required=false,tls.secretName="+secretName)) // No cluster verifies tokens here.
 	all := objects(t, out["exporter.yaml"]+"---\n"+out["operator.yaml"]+"---\n"+out["tls.yaml"])
 	exporter := mount(t, all, "DaemonSet kernel-gossip-node/kernel-gossip-exporter", secrets)
 	operator := mount(t, all, "Deployment kernel-gossip/kernel-gossip-operator", secrets)

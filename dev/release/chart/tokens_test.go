@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -14,10 +15,9 @@ import (
 )
 
 // No program sends its API server token to another program. This applies to the
-// chart, the manifests, and the documented configuration of Alertmanager and
-// Prometheus.
+// chart, the manifests, and the documented configuration of senders of alerts.
 func TestTokensAreOnlyForKernelGossip(t *testing.T) {
-	for name, v := range map[string]values{"defaults": {}, "required": {"token": values{"required": true}}, "everything": everything()} {
+	for name, v := range map[string]values{"defaults": {}, "optional": {"token": values{"required": false}}, "everything": everything()} {
 		out := render(t, v)
 		assert.Equal(t, []string{"kernel-gossip"}, audiences(t, out["operator.yaml"]), name)
 		assert.Equal(t, []string{"kernel-gossip"}, audiences(t, out["exporter.yaml"]), name)
@@ -28,6 +28,24 @@ func TestTokensAreOnlyForKernelGossip(t *testing.T) {
 		content, err := os.ReadFile(file)
 		require.NoError(t, err)
 		assert.NotContains(t, string(content), "kubernetes.io/serviceaccount", file)
+	}
+}
+
+func TestTokensAreRequiredUnlessTheValuesSayOtherwise(t *testing.T) {
+	for settings, c := range map[string]struct{ pages, metrics string }{
+		"":                     {"--web.require-token", "--web.require-token-for-metrics"},
+		"token.metrics=false":  {"--web.require-token", "--no-web.require-token-for-metrics"},
+		"token.required=false": {"--no-web.require-token", "--no-web.require-token-for-metrics"},
+	} {
+		out := render(t, set(t, "monitoring.enabled=true,"+settings))
+		for _, program := range []string{"exporter.yaml", "operator.yaml"} {
+			assert.Contains(t, out[program], strconv.Quote(c.pages), settings)
+			assert.Contains(t, out[program], strconv.Quote(c.metrics), settings)
+		}
+
+		sendsToken := settings == ""
+		assert.Equal(t, sendsToken, strings.Count(out["monitors.yaml"], "credentials: {name: kernel-gossip-metrics") == 2, settings)
+		assert.Equal(t, sendsToken, strings.Count(out["metrics-access.yaml"], "kind: Secret") == 2, settings)
 	}
 }
 

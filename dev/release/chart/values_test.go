@@ -50,6 +50,9 @@ func TestValidValuesRender(t *testing.T) {
 		if err != nil && strings.Contains(err.Error(), "another value of the chart sets") {
 			t.Skip("a flag is set twice")
 		}
+		if err != nil && strings.Contains(err.Error(), "is longer than the interval") {
+			t.Skip("the scrape timeout is too long")
+		}
 		require.NoError(t, err)
 		names := map[string]bool{}
 		for template, text := range out {
@@ -106,11 +109,13 @@ var open = map[string]any{
 	"extraVolumes":      values{"name": "1234", "secret": values{"secretName": "true", "defaultMode": 288}},
 	"extraVolumeMounts": values{"name": "1234", "mountPath": "/on"},
 	"metricRelabelings": values{"action": "drop", "sourceLabels": []any{"on"}, "regex": "1234"},
+	"relabelings":       values{"targetLabel": "on", "replacement": "1234"},
 	"ipBlock":           values{"cidr": "10.0.0.0/8", "except": []any{"10.1.0.0/16"}},
 }
 
 func (g generator) value(t *rapid.T, path string, s map[string]any) any {
 	if forms, ok := s["anyOf"].([]any); ok && s["type"] == nil {
+		forms = slices.DeleteFunc(slices.Clone(forms), isRemoved)
 		return g.value(t, path, rapid.SampledFrom(forms).Draw(t, path+" as").(map[string]any))
 	}
 	if enum, ok := s["enum"].([]any); ok {
@@ -193,7 +198,7 @@ func (g generator) object(t *rapid.T, path string, s map[string]any) map[string]
 		names := []string{"app.kubernetes.io/part-of", "kubernetes.io/os", "kernel-gossip.dev/security-rules", "app.kubernetes.io/name", "1234", "on", "cpu"}
 		switch path {
 		case ".monitoring.alerts.disabled", ".monitoring.alerts.overrides":
-			names = []string{"KernelGossipCPULimitHarmful", "KernelGossipExporterAbsent", "KernelGossipMetricsLieBurn", "KernelGossipPodBirthsFail"}
+			names = []string{"KernelGossipCPULimitHarmful", "KernelGossipExporterAbsent", "KernelGossipMetricsLie", "KernelGossipDegraded"}
 		case ".monitoring.alerts.labels":
 			names = []string{"on", "window"}
 		}
@@ -209,12 +214,18 @@ func (g generator) object(t *rapid.T, path string, s map[string]any) map[string]
 		required = []any{"namespace", "name"} // A Secret needs the name.
 	}
 	for _, name := range slices.Sorted(maps.Keys(properties)) {
+		if isRemoved(properties[name]) {
+			continue
+		}
 		if slices.Contains(required, any(name)) || rapid.Bool().Draw(t, path+" has "+name) {
 			out[name] = g.value(t, path+"."+name, properties[name].(map[string]any))
 		}
 	}
 	return out
 }
+
+// isRemoved reports whether the schema accepts a value only so that the templates can explain its removal.
+func isRemoved(schema any) bool { return schema.(values)["deprecated"] == true }
 
 // number returns the numeric value of a schema keyword, or the given default if the keyword is
 // absent.

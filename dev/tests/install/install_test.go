@@ -56,7 +56,7 @@ const findings = `kubectl create -f dev/tests/install/testdata/finding.yaml
 kubectl replace --subresource=status -f dev/tests/install/testdata/finding.yaml`
 
 // checkManifests is a script that checks the images and the profile of the manifests, and uninstalls.
-const checkManifests = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip-recommended.yaml
+const checkManifests = `manifests=https://github.com/kernel-gossip/kernel-gossip/releases/latest/download/kernel-gossip.yaml
 images ghcr.io/kernel-gossip v$RELEASE
 kubectl -n kernel-gossip-node get daemonset/kernel-gossip-exporter -o yaml | grep -e --profile=production
 kubectl delete --ignore-not-found -l app.kubernetes.io/name -f $manifests
@@ -83,7 +83,7 @@ func steps() []step {
 			{"bin/publish -dir /run/release/images", "helm upgrade", "images ghcr.io/kernel-gossip v$RELEASE"},
 			{"", "helm rollback", "images ghcr.io/kernel-gossip v0.0.1"},
 		}, uninstall, []step{
-			{"", "--set token.required=true", "images ghcr.io/kernel-gossip v$RELEASE && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
+			{"", "--set-json", "images ghcr.io/kernel-gossip v$RELEASE && kubectl -n kernel-gossip get networkpolicy -o yaml | grep 'kubernetes.io/metadata.name: monitoring'"},
 		}, uninstall, []step{
 			{"", "kubectl apply -f https://github.com", checkManifests},
 			{"", "skopeo copy --all docker://ghcr.io/kernel-gossip/kernel-gossip-exporter", ""},

@@ -185,7 +185,7 @@ func renderRules(t *testing.T, settings []string) []string {
 	tools, err := program.BuildServers(t.Context(), os.Stderr, "helm")
 	require.NoError(t, err)
 
-	values := strings.Join(append(settings, "monitoring.enabled=true", "monitoring.alerts.set=workload"), ",")
+	values := strings.Join(append(settings, "monitoring.enabled=true"), ",")
 	manifests, err := program.Output(exec.CommandContext(t.Context(), filepath.Join(tools, "helm"), "template", "../../../deploy/chart",
 		"--kube-version=1.34.0", "--show-only=templates/prometheus-rules.yaml", "--set="+values))
 	require.NoError(t, err)

@@ -30,6 +30,8 @@ func testAccess(t *testing.T, e *env) {
 		{"kernel-gossip-operator", System, "8080", http.MethodPost, "/webhook/ebpf"},
 		{"kernel-gossip-operator", System, "8080", http.MethodGet, "/birth/" + e.Namespace + "/" + victim},
 		{"kernel-gossip-exporter", Nodes, "9955", http.MethodGet, "/"},
+		{"kernel-gossip-operator", System, "8080", http.MethodGet, "/metrics"},
+		{"kernel-gossip-exporter", Nodes, "9955", http.MethodGet, "/metrics"},
 	} {
 		for _, p := range e.pods(t, c.namespace, c.program) {
 			if p.Spec.NodeName != e.NodeName { // the virtual machine may still be starting

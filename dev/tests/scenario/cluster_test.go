@@ -48,9 +48,9 @@ func TestCluster(t *testing.T) {
 func chosenStages() []stage {
 	switch {
 	case *recordTo != "":
-		return []stage{{installation: withDefaults, inOrder: []scenario{{"a recording", record}}, onGuest: []scenario{{"guest: a recording", record}}}}
+		return []stage{{installation: withFullProfile, inOrder: []scenario{{"a recording", record}}, onGuest: []scenario{{"guest: a recording", record}}}}
 	case *realSpeed:
-		return []stage{{installation: recommended, inOrder: atRealSpeed}}
+		return []stage{{installation: withDefaults, inOrder: atRealSpeed}}
 	}
 
 	var chosen []stage
@@ -154,7 +154,7 @@ func (e *env) installMonitoring(t T) {
 
 // installAll installs kernel-gossip and metrics-server, and waits until they are ready.
 func (e *env) installAll(t T) {
-	say("kernel-gossip with the recommended values")
+	say("kernel-gossip")
 	e.helmInstall(t)
 	say("metrics-server")
 	require.NoError(t, e.StartMetricsServer(ctx))

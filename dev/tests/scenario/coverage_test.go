@@ -32,7 +32,7 @@ func testMissingCapabilities(t *testing.T, e *env) {
 		note(t, "%.0f s after the change, the list says: %s", took.Seconds(), list(t))
 	})
 
-	e.switchInstallation(t, recommended)
+	e.switchInstallation(t, withDefaults)
 	took := e.until(t, time.Minute, "a list without a gap after the repair", noGap)
 	during(90*time.Second, 10*time.Second, func() { noGap(t) }) // The operator checks the new exporter meanwhile.
 	note(t, "the line is gone %.0f s after the repair's rollout", took.Seconds())

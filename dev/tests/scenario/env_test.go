@@ -244,23 +244,14 @@ func (e *env) signal(t T, p *corev1.Pod, signal v1alpha1.SignalType, what string
 	return w
 }
 
-// alsoAlerted waits until an alert about a pod fires, and then until the pod's KernelWhisper lists
-// Alertmanager as a source.
-func (e *env) alsoAlerted(t *testing.T, p *corev1.Pod, signal v1alpha1.SignalType, alert string) {
-	e.until(t, 3*time.Minute, alert+" of "+p.Name, func(t T) {
-		alerts := must(e.Prometheus.Alerts(ctx))(t)
-		require.True(t, slices.ContainsFunc(alerts.Alerts, func(a promv1.Alert) bool { return isAbout(a, alert, p) && a.State == promv1.AlertStateFiring }),
-			"the alert is not firing among the %d alerts", len(alerts.Alerts))
-	})
-	e.signal(t, p, signal, "with the alert as a source", func(t T, w *v1alpha1.KernelWhisper) {
-		require.True(t, slices.ContainsFunc(w.Status.Sources, func(s v1alpha1.SourceStatus) bool { return s.Name == alertmanager }), "the finding's sources do not include Alertmanager")
-	})
-	note(t, "%s fires and is delivered", alert)
+// awaitAlert waits until an alert fires for a pod that is its own workload.
+func (e *env) awaitAlert(t *testing.T, p *corev1.Pod, alert string) {
+	e.until(t, 3*time.Minute, alert+" of "+p.Name, func(t T) { require.True(t, e.fires(t, p, alert)) })
+	note(t, "%s fires for %s", alert, p.Name)
 }
 
-// isAbout reports whether an alert has the given name and is about the pod.
-func isAbout(a promv1.Alert, name string, p *corev1.Pod) bool {
-	return string(a.Labels["alertname"]) == name && string(a.Labels["namespace"]) == p.Namespace && string(a.Labels["pod"]) == p.Name
+func (e *env) fires(t T, p *corev1.Pod, alert string) bool {
+	return len(instant(t, e.Prometheus, fmt.Sprintf(`ALERTS{alertname=%q,alertstate="firing",namespace=%q,workload=%q}`, alert, p.Namespace, p.Name))) > 0
 }
 
 // whisper waits until a container has exactly one KernelWhisper, and that KernelWhisper passes the

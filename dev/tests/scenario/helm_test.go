@@ -23,41 +23,27 @@ type installation struct {
 
 const (
 	installPage   = "docs/install.md"
-	classicAlerts = "monitoring.alerts.set=classic"
 	limitLowAlert = "KernelGossipCPULimitLow"
 )
 
 var (
-	recommended       = installation{name: "recommended"}
-	withResizing      = installation{name: "resizing", values: "operator.resize.enabled=true"}
-	withClassicAlerts = installation{name: "classic alerts", values: classicAlerts}
-	withDefaults      = installation{name: "full, classic alerts", values: "exporter.profile=full," + classicAlerts}
+	withDefaults    = installation{name: "default"}
+	withResizing    = installation{name: "resizing", values: "operator.resize.enabled=true"}
+	withFullProfile = installation{name: "full", values: "exporter.profile=full"}
 	// Nothing is scraped, no rules are loaded, and the operator has no Prometheus to query.
 	withoutPrometheus = installation{name: "without Prometheus", values: "monitoring.enabled=false"}
 	// The exporter is Ready, but loads no eBPF probe.
 	withoutCapabilities = installation{name: "without capabilities", values: "exporter.capabilities=null"}
 	// The scenarios with this installation replace the Helm release by themselves.
-	fromManifests = installation{name: "manifests"}
+	fromEarlierRelease = installation{name: "earlier release"}
 )
-
-// limitAlert returns the alert that reports a workload whose CPU limit is too low.
-func (i installation) limitAlert() string {
-	if strings.Contains(i.values, classicAlerts) {
-		return "KernelGossipWorkloadLimitTooLow"
-	}
-	return limitLowAlert
-}
 
 // command returns the command that installs the chart in the given directory.
 func (i installation) command(t T, chart string) string {
 	line := must(Commands(root, installPage, "Helm"))(t)[0]
 	line = regexp.MustCompile(`oci://\S+`).ReplaceAllLiteralString(line, chart)
-	line = regexp.MustCompile(`https://\S+/download`).ReplaceAllLiteralString(line, chart) // A release has a copy of the chart's file.
 
 	line += " --set image.registry=,image.tag=dev"
-	if !*realSpeed {
-		line += " --set monitoring.podMonitor.interval=5s --set 'operator.extraArgs={--prometheus.window=5m}'"
-	}
 	if *profile != "" {
 		line += " --set exporter.profile=" + *profile
 	}
@@ -69,19 +55,25 @@ func (i installation) command(t T, chart string) string {
 
 func (e *env) chartDir() string { return filepath.Join(e.Dir, "chart") }
 
-// helmInstall installs a copy of the checkout's chart. That installation requires a token from each sender.
+// helmInstall installs a copy of the checkout's chart.
 func (e *env) helmInstall(t T) {
 	require.NoError(t, os.CopyFS(e.chartDir(), os.DirFS(filepath.Join(root, "deploy", "chart"))))
 	if !*realSpeed {
-		e.shortenRules(t)
+		e.shortenIntervals(t)
 	}
 
-	out := must(e.Shell(ctx, root, recommended.command(t, e.chartDir())))(t)
+	out := must(e.Shell(ctx, root, withDefaults.command(t, e.chartDir())))(t)
 	must(e.WriteFile("logs/helm.txt", out))(t)
-	e.Installation = recommended
+	e.Installation = withDefaults
 }
 
-func (e *env) shortenRules(t T) {
+// shortenIntervals changes the copy of the chart, so that the scenarios wait for seconds instead of minutes.
+func (e *env) shortenIntervals(t T) {
+	values := string(must(os.ReadFile(filepath.Join(e.chartDir(), "values.yaml")))(t))
+	values = replaceOnce(t, values, "interval: 15s", "interval: 5s")
+	values = replaceOnce(t, values, "72h\"].\n  extraArgs: []", "72h\"].\n  extraArgs: [--prometheus.window=5m]")
+	must(e.WriteFile("chart/values.yaml", values))(t)
+
 	for _, file := range must(fs.Glob(os.DirFS(e.chartDir()), "files/*rules/*.yaml"))(t) {
 		name := "chart/" + file
 		rules := read(t, "deploy/"+name)
@@ -94,7 +86,7 @@ func (e *env) shortenRules(t T) {
 
 // switchInstallation upgrades the release to other values, and waits until they are in effect.
 func (e *env) switchInstallation(t T, wanted installation) {
-	needsUpgrade := wanted != e.Installation && wanted != fromManifests
+	needsUpgrade := wanted != e.Installation && wanted != fromEarlierRelease
 	e.Installation = wanted
 	if !needsUpgrade {
 		return
@@ -109,7 +101,7 @@ func (e *env) switchInstallation(t T, wanted installation) {
 		e.until(t, time.Minute, "no rules in Prometheus", func(t T) { require.NotContains(t, e.loadedAlerts(t), limitLowAlert) })
 		return
 	}
-	e.until(t, time.Minute, "the rules in Prometheus", func(t T) { require.Contains(t, e.loadedAlerts(t), wanted.limitAlert()) })
+	e.until(t, time.Minute, "the rules in Prometheus", func(t T) { require.Contains(t, e.loadedAlerts(t), limitLowAlert) })
 }
 
 // awaitRollout waits until both programs are ready.
@@ -129,8 +121,6 @@ func (e *env) loadedAlerts(t T) (names []string) {
 	return names
 }
 
-func TestRecommendedInstallationKeepsTheRecommendedValues(t *testing.T) {
-	command := recommended.command(t, "chart")
-	assert.Contains(t, command, " -f chart/values-recommended.yaml ")
-	assert.NotRegexp(t, `://|exporter\.profile|monitoring\.(enabled|alerts)`, command)
+func TestDefaultInstallationHasNoValuesButItsImages(t *testing.T) {
+	assert.Equal(t, "helm install kernel-gossip chart -n kernel-gossip --create-namespace --set image.registry=,image.tag=dev", withDefaults.command(t, "chart"))
 }

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"net"
 	"net/http"
-	"regexp"
 	"testing"
 	"time"
 
@@ -15,39 +14,11 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
 
-// resizing enables resizing in the manifests and in the cluster's roles. The effect is the same as
-// with the chart value operator.resize.enabled=true.
-func (e *env) resizing(t T, manifests string) string {
-	flag := regexp.MustCompile(`(?m)^( *)- "?--otlp\.listen-address=:4317"?$`)
-	n := len(flag.FindAllString(manifests, -1))
-	require.Equal(t, 1, n, "occurrences of the operator's flags in deploy/manifests")
-	const role = `apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata: {name: kernel-gossip-operator-resize}
-rules:
-  - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
-  - {apiGroups: [""], resources: [namespaces], verbs: [get]}
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata: {name: kernel-gossip-operator-resize}
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: kernel-gossip-operator-resize}
-subjects: [{kind: ServiceAccount, name: kernel-gossip-operator, namespace: ` + System + `}]
-`
-	must(e.Kubectl(ctx, role, "apply", "-f", "-"))(t)
-	return flag.ReplaceAllString(manifests, "$0\n$1- --resize.enabled")
-}
-
-// testLimits checks that a pod without permissions cannot raise the CPU limit of another pod.
+// testLimits sends a false report that a pod is throttled. With the token of a pod without permissions, the
+// CPU limit must not change. With the exporter's token, the same report must raise the limit.
 func testLimits(t *testing.T, e *env) {
+	const want = http.StatusForbidden
 	token := e.kubectl(t, "-n", e.Namespace, "create", "token", "default")
-	e.raisesNoLimit(t, token, http.StatusForbidden)
-}
-
-// raisesNoLimit sends a false report that a pod is throttled, using the given token, which may be
-// empty. It expects the given HTTP status and an unchanged CPU limit. It then checks that the same
-// report raises the limit if the report carries the exporter's token.
-func (e *env) raisesNoLimit(t *testing.T, token string, want int) {
 	const limit, raised = "200m", "750m"
 	p := pod("calm-neighbour", load("app", limit, "-calm"))
 	p.Annotations = map[string]string{resize.Annotation: "true"}

@@ -24,7 +24,7 @@ import (
 var (
 	withCluster = flag.Bool("cluster", false, "start a cluster for TestCluster; needs root")
 	realSpeed   = flag.Bool("real-speed", false, "install exactly as docs/install.md describes, without shortened intervals and without sending alerts to the operator")
-	profile     = flag.String("profile", "", "the exporter's profile, instead of the recommended one")
+	profile     = flag.String("profile", "", "the exporter's profile, instead of the default")
 	keep        = flag.Bool("keep", false, "leave the cluster up after the scenarios, until interrupted")
 	runs        = flag.Int("runs", 0, "how often the restart scenarios try each cause (default 2)")
 	healthySpan = flag.Duration("healthy-span", fullHealthySpan, "how long healthy software and harmed workloads run; a warning needs about 17 minutes")
@@ -102,9 +102,9 @@ func isolate() (err error) {
 		}
 	}
 	say("building the product and the workload")
-	if selected(upgradeScenario) {
+	if anySelected(upgrades()) {
 		if prepared.Baseline, err = program.BuildServers(ctx, os.Stderr, "release", releases.Baseline); err != nil {
-			say("%v", err) // Only the upgrade scenario fails.
+			say("%v", err) // Only the upgrades fail.
 		}
 	}
 	value, err := json.Marshal(prepared)

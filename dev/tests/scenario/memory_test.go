@@ -45,8 +45,7 @@ func hungry(name string, args ...string) *corev1.Pod {
 }
 
 // testMemory runs a pod that has to reclaim memory, a pod in which the OOM killer kills a process,
-// and a pod with enough memory. The first two pods each get a single KernelWhisper, which combines
-// the exporter's event and the alert.
+// and a pod with enough memory. The first two pods each get a single KernelWhisper and an alert.
 func testMemory(t *testing.T, e *env) {
 	short, doomed, roomy := hungry("short", "-stress="+files), hungry("doomed", "-stress="+hog), hungry("roomy", "-calm")
 	began := time.Now()
@@ -71,9 +70,10 @@ func testMemory(t *testing.T, e *env) {
 	})
 	note(t, "%s: %s", w.Name, strings.Join(w.Spec.Insights, ". "))
 
-	for alert, p := range map[string]*corev1.Pod{"KernelGossipMemoryStalled": short, "KernelGossipOOMKilled": doomed} {
-		e.alsoAlerted(t, p, memoryPressure, alert)
-	}
+	const alert = "KernelGossipShortOfMemory"
+	e.awaitAlert(t, short, alert)
+	e.awaitAlert(t, doomed, alert)
+	require.False(t, e.fires(t, roomy, alert))
 	require.Empty(t, e.signalsOf(t, roomy.Name, memoryPressure))
 	note(t, "the pod with enough memory has no finding")
 

@@ -21,7 +21,6 @@ const networkIssue v1alpha1.SignalType = "network_issue"
 // trouble is a network problem and the report that is expected for it.
 type trouble struct {
 	kind   string // the kind of traffic, as in the -network flag of testbed/cmd/load
-	alert  string
 	count  string // the key of the evidence value that must not be 0
 	action string
 	metric string
@@ -29,14 +28,14 @@ type trouble struct {
 }
 
 var troubles = []trouble{
-	{"loss", "KernelGossipTCPRetransmits", "tcp_retransmits", advice.CheckNetworkPath, "kernel_gossip_network_tcp_retransmits_total", nil},
-	{"queue", "KernelGossipAcceptQueueFull", "accept_queue_overflows", advice.AcceptFaster, "kernel_gossip_network_accept_queue_overflows_total", nil},
-	{"refuse", "KernelGossipConnectionsRefused", "connections_refused", advice.CheckRefusedService, "kernel_gossip_network_tcp_resets_total", []string{"kind", "refused"}},
-	{"flood", "KernelGossipPacketsDropped", "drops_socket_rcvbuff", advice.RaiseReceiveBuffer, "kernel_gossip_network_drops_total", []string{"reason", "socket_rcvbuff"}},
+	{"loss", "tcp_retransmits", advice.CheckNetworkPath, "kernel_gossip_network_tcp_retransmits_total", nil},
+	{"queue", "accept_queue_overflows", advice.AcceptFaster, "kernel_gossip_network_accept_queue_overflows_total", nil},
+	{"refuse", "connections_refused", advice.CheckRefusedService, "kernel_gossip_network_tcp_resets_total", []string{"kind", "refused"}},
+	{"flood", "drops_socket_rcvbuff", advice.RaiseReceiveBuffer, "kernel_gossip_network_drops_total", []string{"reason", "socket_rcvbuff"}},
 }
 
 // testNetwork runs a pod for each network problem, and one healthy pod. Each pod with a problem
-// gets a single KernelWhisper, which combines the exporter's event and the alert.
+// gets a single KernelWhisper. Only the full accept queue is also an alert.
 func testNetwork(t *testing.T, e *env) {
 	pods := map[string]*corev1.Pod{"calm": pod("net-calm", load("app", "1", "-network=calm"))}
 	for _, c := range troubles {
@@ -60,10 +59,11 @@ func testNetwork(t *testing.T, e *env) {
 		})
 		note(t, "%s: %s", w.Name, strings.Join(w.Spec.Insights, ". "))
 	}
-	for _, c := range troubles {
-		e.alsoAlerted(t, pods[c.kind], networkIssue, c.alert)
+	const alert = "KernelGossipDroppingConnections"
+	e.awaitAlert(t, pods["queue"], alert)
+	for kind, p := range pods {
+		require.True(t, kind == "queue" || !e.fires(t, p, alert), "%s fires for %s, too", alert, p.Name)
 	}
-	e.onlyTheirAlerts(t, pods)
 	e.checkNetworkMetrics(t, pods)
 	require.Empty(t, e.signalsOf(t, pods["calm"].Name, networkIssue))
 	note(t, "the healthy pod has no finding, and its metrics show none of these problems")
@@ -90,7 +90,6 @@ func testNetem(t *testing.T, e *env) {
 		require.True(t, v["tcp_retransmits"] != 0 && v["period_seconds"] != 0, "the evidence is %v", v)
 	})
 	note(t, "%s: %s", w.Name, strings.Join(w.Spec.Insights, ". "))
-	e.alsoAlerted(t, lossy, networkIssue, "KernelGossipTCPRetransmits")
 	for _, p := range []*corev1.Pod{lossy, calm} {
 		e.retransmits(t, p)
 	}
@@ -120,17 +119,6 @@ func (e *env) retransmits(t *testing.T, p *corev1.Pod) {
 	after := read("snmp", "Tcp", "RetransSegs")
 	require.LessOrEqual(t, ours, after, p.Name)
 	note(t, "%s: %.0f segments were retransmitted; the kernel's RetransSegs was %.0f before the scrape and %.0f after it", p.Name, ours, before, after)
-}
-
-// onlyTheirAlerts checks that no pod has the alert for another pod's network problem.
-func (e *env) onlyTheirAlerts(t T, pods map[string]*corev1.Pod) {
-	for _, a := range must(e.Prometheus.Alerts(ctx))(t).Alerts {
-		for _, c := range troubles {
-			for kind, p := range pods {
-				require.True(t, kind == c.kind || !isAbout(a, c.alert, p), "%s is about %s, too", c.alert, p.Name)
-			}
-		}
-	}
 }
 
 // checkNetworkMetrics checks that the metric for each problem rises only for the pod with that problem.

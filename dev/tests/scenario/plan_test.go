@@ -46,7 +46,7 @@ var atRealSpeed = []scenario{
 
 // plan lists the stages in the order in which they run. A stage has at most as much load as two CPUs can carry.
 var plan = []stage{{
-	installation: recommended,
+	installation: withDefaults,
 	inOrder: []scenario{
 		{"kubelet restarted", testKubeletRestart},
 		{"birth certificates", testBirths},
@@ -60,9 +60,10 @@ var plan = []stage{{
 		{"static pod", testStatic},
 		{"recreated under the same name", testRecreated},
 		{"a pod without permissions writes no finding, and reads nothing about pods", testAccess},
+		{"both programs are scraped, an alert reaches the operator, and the plugin works", testConnections},
 	},
 }, {
-	installation: recommended,
+	installation: withDefaults,
 	inOrder: []scenario{
 		{"operator killed", testOperatorKilled},
 		{"exporter restarted", testExporterRestart},
@@ -72,7 +73,7 @@ var plan = []stage{{
 		{"API server down for a minute", testOutage},
 	},
 }, {
-	installation: recommended,
+	installation: withDefaults,
 	sideBySide: []scenario{
 		{"commands of the runbooks", testRunbooks},
 		{"an expensive exec probe", testExecProbe},
@@ -81,14 +82,14 @@ var plan = []stage{{
 		{"kubectl gossip fix with Helm and Kustomize", testFix},
 	},
 }, {
-	installation: recommended,
+	installation: withDefaults,
 	// The previous stage can saturate two CPUs. The pods then wait for a CPU, and the diagnoses blame contention.
 	sideBySide: []scenario{
 		{"crash loops up to the eighth restart", testCrashLoops},
 		{"containers that fail to start", testFailedStarts},
 	},
 }, {
-	installation: recommended,
+	installation: withDefaults,
 	inOrder:      []scenario{{"an exporter without its capabilities", testMissingCapabilities}},
 }, {
 	installation: withoutPrometheus,
@@ -100,15 +101,14 @@ var plan = []stage{{
 		{"the proxies for hosted stores start", testExtraContainers},
 	},
 }, {
-	installation: withClassicAlerts,
+	installation: withDefaults,
 	sideBySide: []scenario{
 		{"throttled pod that metrics call healthy", testLie},
 		{"pods with trouble on the network", testNetwork},
 		{"pods that do what few should", testSecurity},
-		{"CPU limit of a Deployment", testWorkload},
 	},
 }, {
-	installation: withDefaults,
+	installation: withFullProfile,
 	inOrder:      []scenario{{"targets, rules and histograms of Prometheus", testPanels}},
 	// The guest has cgroup v2, fentry, netem and its own clock. The memory scenario runs there because on
 	// cgroup v1, writeback may pause for minutes when files fill a memory cgroup.
@@ -120,7 +120,7 @@ var plan = []stage{{
 		{"guest: clock set an hour ahead and back", testClockStep},
 	},
 }, {
-	installation: recommended,
+	installation: withDefaults,
 	// These scenarios need idle CPUs, use all CPUs, or check for leftovers.
 	inOrder: []scenario{
 		{"alerts of other rules", testOtherAlerts},
@@ -135,6 +135,6 @@ var plan = []stage{{
 		{"one answer for each of twelve workloads", testOneAnswer},
 	},
 }, {
-	installation: fromManifests, // This stage must be the last, because it deletes the objects of the Helm release.
-	inOrder:      []scenario{{upgradeScenario, testUpgrade}},
+	installation: fromEarlierRelease, // This stage must be the last, because it replaces the Helm release.
+	inOrder:      upgrades(),
 }}

@@ -151,24 +151,22 @@ func (e *env) keep(name string, labels map[string]string) bool {
 // scrapeAll scrapes the node's exporter. On the host node, it also scrapes the operator's replicas.
 func (e *env) scrapeAll(t T) []recording.Scrape {
 	exporter := e.exporter(t, "")
-	scrapes := []recording.Scrape{e.native(t, recording.Target{Job: "kernel-gossip-exporter", Instance: e.NodeName}, Nodes, exporter.Name, "9955")}
+	scrapes := []recording.Scrape{e.native(t, recording.Target{Job: "kernel-gossip-exporter", Instance: e.NodeName}, *exporter, "9955")}
 	if e.onGuest() {
 		return scrapes
 	}
 	operators := e.pods(t, System, "kernel-gossip-operator")
 	slices.SortFunc(operators, func(a, b corev1.Pod) int { return strings.Compare(a.Name, b.Name) })
 	for i, p := range operators {
-		scrapes = append(scrapes, e.native(t, recording.Target{Job: "kernel-gossip-operator", Instance: fmt.Sprintf("operator-%d", i+1)}, System, p.Name, "8080"))
+		scrapes = append(scrapes, e.native(t, recording.Target{Job: "kernel-gossip-operator", Instance: fmt.Sprintf("operator-%d", i+1)}, p, "8080"))
 	}
 	return scrapes
 }
 
-// native scrapes a pod through the API server in the protobuf format, as Prometheus does for native
-// histograms.
-func (e *env) native(t T, target recording.Target, namespace, name, port string) recording.Scrape {
+// native scrapes a pod in the protobuf format, as Prometheus does for native histograms.
+func (e *env) native(t T, target recording.Target, p corev1.Pod, port string) recording.Scrape {
 	format := string(expfmt.NewFormat(expfmt.TypeProtoDelim))
-	body, err := e.Set.CoreV1().RESTClient().Get().Namespace(namespace).Resource("pods").Name(name+":"+port).SubResource("proxy").Suffix("metrics").
-		SetHeader("Accept", format).DoRaw(ctx)
-	require.NoError(t, err, "scraping "+name)
+	body, err := e.readMetrics(p, port, expfmt.TypeProtoDelim)
+	require.NoError(t, err, "scraping "+p.Name)
 	return recording.Scrape{Target: target, Type: format, Body: body}
 }

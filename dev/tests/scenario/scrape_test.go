@@ -2,12 +2,17 @@ package scenario
 
 import (
 	"fmt"
+	"net"
 	"slices"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/common/expfmt"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/rest"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 )
@@ -23,12 +28,12 @@ type scrape struct {
 	at time.Time // the time of the exporter's sample
 }
 
-// scrape reads the exporter's metrics through the API server.
+// scrape reads the exporter's metrics.
 func (e *env) scrape(t T) *scrape {
 	var body []byte
 	err := fmt.Errorf("no exporter runs on node %s", e.NodeName)
 	for _, p := range e.exporters(t) {
-		if body, err = e.Set.CoreV1().Pods(Nodes).ProxyGet("http", p.Name, "9955", "/metrics", nil).DoRaw(ctx); err == nil {
+		if body, err = e.readMetrics(p, "9955", expfmt.TypeTextPlain); err == nil {
 			break
 		}
 	}
@@ -36,6 +41,25 @@ func (e *env) scrape(t T) *scrape {
 	s := &scrape{Metrics: must(program.Parse(body))(t)}
 	s.at = time.UnixMicro(int64(s.single("kernel_gossip_exporter_last_sample_timestamp_seconds") * 1e6))
 	return s
+}
+
+// readMetrics scrapes a pod with the token of the chart's monitors.
+func (e *env) readMetrics(p corev1.Pod, port string, format expfmt.FormatType) ([]byte, error) {
+	secret, err := e.Set.CoreV1().Secrets(p.Namespace).Get(ctx, "kernel-gossip-metrics", metav1.GetOptions{})
+	if err != nil {
+		return nil, err
+	}
+
+	client, err := rest.UnversionedRESTClientFor(&rest.Config{
+		Host:          "http://" + net.JoinHostPort(p.Status.PodIP, port),
+		BearerToken:   string(secret.Data[corev1.ServiceAccountTokenKey]),
+		Timeout:       30 * time.Second,
+		ContentConfig: rest.ContentConfig{NegotiatedSerializer: scheme.Codecs},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return client.Get().AbsPath("/metrics").SetHeader("Accept", string(expfmt.NewFormat(format))).DoRaw(ctx)
 }
 
 // cadvisor reads the kubelet's /metrics/cadvisor.

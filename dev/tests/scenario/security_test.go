@@ -19,7 +19,7 @@ import (
 const (
 	securityEvent  v1alpha1.SignalType = "security_event"
 	securityMetric string              = "kernel_gossip_security_events_total"
-	securityAlert  string              = "KernelGossipSecurityEvent"
+	securityAlert  string              = "KernelGossipHostTampering"
 )
 
 // securityCase is a suspicious action and the report that is expected for it.
@@ -39,7 +39,7 @@ var securityCases = []securityCase{
 }
 
 // testSecurity runs a pod for each of three security events. For each of these pods, the event must
-// be counted, an alert must fire, and one KernelWhisper must identify the process. In a fourth pod,
+// be counted, and one KernelWhisper must identify the process. Only the critical event is an alert. In a fourth pod,
 // the test only runs `kubectl exec`. Nothing may be reported for that pod.
 func testSecurity(t *testing.T, e *env) {
 	quiet := pod("sec-quiet", load("app", "200m", "-calm"))
@@ -50,9 +50,7 @@ func testSecurity(t *testing.T, e *env) {
 	each(t, securityCases, e.causeSecurityEvent)
 	require.Empty(t, e.signalsOf(t, quiet.Name, securityEvent))
 	e.securityCount(t, quiet, securityCase{}, 0)
-	for _, a := range must(e.Prometheus.Alerts(ctx))(t).Alerts {
-		require.False(t, isAbout(a, securityAlert, quiet), "%s is about %s, too", securityAlert, quiet.Name)
-	}
+	require.False(t, e.fires(t, quiet, securityAlert))
 	note(t, "the pod that was only entered with kubectl exec, three times, has no finding")
 }
 
@@ -65,7 +63,9 @@ func (e *env) causeSecurityEvent(t *testing.T, m securityCase) {
 	e.securityCount(t, p, m, m.times)
 	// Repeat the events, because the first ones may have left the rules' time window.
 	e.order(t, p.Name, "burst")
-	e.alsoAlerted(t, p, securityEvent, securityAlert)
+	if m.severity == advice.Critical {
+		e.awaitAlert(t, p, securityAlert)
+	}
 	e.securityCount(t, p, m, 2*m.times)
 	note(t, "exactly %d %s events are counted, and no other event", m.times, m.event)
 }

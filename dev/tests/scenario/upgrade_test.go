@@ -2,15 +2,19 @@ package scenario
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"net/http"
+	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	promv1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,27 +23,21 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-const upgradeScenario = "an upgrade from " + releases.Baseline + " loses no event"
-
-func tagged(text, commit string) string { return strings.ReplaceAll(text, ":dev", ":"+commit) }
-
-// testUpgrade replaces the installation with the baseline, and then upgrades it to the
-// current version. Each version is installed from the manifests that were rendered from that
-// version's chart.
-func testUpgrade(t *testing.T, e *env) {
-	const commit = releases.Baseline
-	e = e.in(t, "from-"+commit)
-	dir := prepared.Baseline
-	require.NotEmpty(t, dir, "the release could not be built")
-	for _, image := range images(dir, false)[:2] { // exporter and operator
-		image.Reference = tagged(image.Reference, commit)
-		require.NoError(t, e.Import(ctx, image))
+func upgrades() []scenario {
+	from := func(option string) func(*testing.T, *env) {
+		return func(t *testing.T, e *env) { testUpgrade(t, e, option) }
 	}
-	today := e.kubectl(t, "kustomize", filepath.Join(root, "deploy", "manifests"))
-	old := e.kubectl(t, "kustomize", filepath.Join(dir, "deploy", "manifests"))
-	e.uninstall(t, today)
-	e.install(t, tagged(old, commit))
-	note(t, "the earlier release runs")
+	return []scenario{
+		{"an upgrade from the baseline's defaults", from("--set monitoring.enabled=true")},
+		{"an upgrade from the baseline's recommended values", from("-f values-recommended.yaml")},
+	}
+}
+
+// testUpgrade replaces the installation with the baseline, and then follows the guide's upgrade. The option
+// is for the earlier installation, and can refer to the files of its chart.
+func testUpgrade(t *testing.T, e *env, option string) {
+	e = e.in(t, "upgraded-"+strings.ToLower(rand.Text()[:5]))
+	e.installRelease(t, option)
 
 	throttled := pod("before-the-upgrade", load("app", "50m"))
 	e.start(t, throttled)
@@ -47,50 +45,94 @@ func testUpgrade(t *testing.T, e *env) {
 	sender := e.send(t, throttled)
 	defer sender.stop()
 	e.until(t, time.Minute, "20 events stored by the earlier release", func(t T) { require.GreaterOrEqual(t, sender.sent.Load(), int64(20)) })
-	before := e.whispers(t)
+	before := e.listFindings(t)
 
-	e.install(t, e.resizing(t, today))
+	e.upgrade(t)
 	meanwhile := sender.sent.Load()
 	e.until(t, time.Minute, "20 more events stored after the upgrade", func(t T) { require.GreaterOrEqual(t, sender.sent.Load(), meanwhile+20) })
 	sender.stop()
 	sent := sender.sent.Load()
-	after := e.whispers(t)
-	for _, w := range before {
-		require.True(t, slices.ContainsFunc(after, func(now v1alpha1.KernelWhisper) bool { return now.UID == w.UID }), "KernelWhisper %s of the earlier release is gone", w.Name)
-	}
+	require.Subset(t, e.listFindings(t), before)
 	stored := e.signalsOf(t, throttled.Name, throttle)
 	for i := range sent {
 		require.True(t, slices.ContainsFunc(stored, func(w v1alpha1.KernelWhisper) bool { return w.Spec.ContainerName == containerOf(i) }),
 			"the event about container %s was accepted and is lost", containerOf(i))
 	}
-	note(t, "%d events were sent without a token during the upgrade, with %d retries, and all were stored; the %d earlier KernelWhispers still exist", sent, sender.retries.Load(), len(before))
+	note(t, "%d events were sent during the upgrade, with %d retries, and all were stored; the %d earlier findings still exist", sent, sender.retries.Load(), len(before))
 
 	later := pod("after-the-upgrade", load("app", "50m"))
 	e.start(t, later)
 	e.whisper(t, 2*time.Minute, later.Name, "app", "Active", isActive)
 	note(t, "the exporter keeps reporting")
-	// This installation does not require tokens, so a report without a token is accepted.
-	e.raisesNoLimit(t, "", http.StatusOK)
+
+	e.checkOnlyCurrentRules(t)
+	testConnections(t, e)
+	testAccess(t, e)
 }
 
-// uninstall deletes the objects of the manifests, except namespaces.
-func (e *env) uninstall(t T, manifests string) {
-	var rest []string
-	for document := range strings.SplitSeq(manifests, "\n---\n") {
-		if !strings.Contains("\n"+document, "\nkind: Namespace\n") {
-			rest = append(rest, document)
-		}
+func (e *env) installRelease(t *testing.T, option string) {
+	require.NotEmpty(t, prepared.Baseline, "the release could not be built")
+	for _, image := range images(prepared.Baseline, false)[:2] { // exporter and operator
+		image.Reference = strings.Replace(image.Reference, ":dev", ":"+releases.Baseline, 1)
+		require.NoError(t, e.Import(ctx, image))
 	}
-	must(e.Kubectl(ctx, strings.Join(rest, "\n---\n"), "delete", "--ignore-not-found", "--timeout=5m", "-f", "-"))(t)
+
+	must(e.Shell(ctx, root, "helm uninstall kernel-gossip -n "+System+" --wait --cascade=foreground"))(t)
+	install := fmt.Sprintf("helm install kernel-gossip . -n %s --set image.tag=%s %s", System, releases.Baseline, option)
+	must(e.Shell(ctx, filepath.Join(prepared.Baseline, "deploy", "chart"), install))(t)
+	e.awaitRollout(t)
+	note(t, "the earlier release runs")
 }
 
-// install applies manifests and waits until both programs are ready.
-func (e *env) install(t T, manifests string) {
-	must(e.Kubectl(ctx, manifests, "apply", "-f", "-"))(t)
+// upgrade runs the guide's command. If the chart rejects a stored value, upgrade adds the options that the chart prints.
+func (e *env) upgrade(t *testing.T) {
+	command := must(Commands(root, installPage, "Upgrade"))(t)[0]
+	command = regexp.MustCompile(`oci://\S+`).ReplaceAllLiteralString(command, e.chartDir()) + " --set image.tag=dev"
+
+	if _, err := e.Shell(ctx, root, command); err != nil {
+		printed := regexp.MustCompile(`upgrade with: (.*)`).FindStringSubmatch(err.Error())
+		require.NotNil(t, printed, err)
+		note(t, "the chart asks for %s", printed[1])
+		must(e.Shell(ctx, root, command+" "+printed[1]))(t)
+	}
 	e.awaitRollout(t)
 }
 
-// sender sends events without a token, and retries each event until it is accepted.
+// listFindings returns the kind, name and UID of each finding in the namespace.
+func (e *env) listFindings(t T) []string {
+	const columns = `jsonpath={range .items[*]}{.kind}/{.metadata.name}/{.metadata.uid} {end}`
+	return strings.Fields(e.kubectl(t, "-n", e.Namespace, "get", "kernelwhispers,workloadwhispers,podbirthcertificates", "-o", columns))
+}
+
+// checkOnlyCurrentRules waits until each of kernel-gossip's rules in Prometheus is in a file of the current chart.
+func (e *env) checkOnlyCurrentRules(t *testing.T) {
+	var current strings.Builder
+	for _, file := range must(filepath.Glob(filepath.Join(e.chartDir(), "files", "*rules", "*.yaml")))(t) {
+		current.Write(must(os.ReadFile(file))(t))
+	}
+
+	e.until(t, time.Minute, "only the current rules in Prometheus", func(t T) {
+		require.Contains(t, e.loadedAlerts(t), harmfulAlert)
+		for _, group := range must(e.Prometheus.Rules(ctx, nil))(t).Groups {
+			if !strings.HasPrefix(group.Name, "kernel-gossip") {
+				continue
+			}
+			for _, rule := range group.Rules {
+				var line string
+				switch rule := rule.(type) {
+				case promv1.AlertingRule:
+					line = "alert: " + rule.Name
+				case promv1.RecordingRule:
+					line = "record: " + rule.Name
+				}
+				require.True(t, strings.Contains(current.String(), line+"\n"), "the group %s still has the %s", group.Name, line)
+			}
+		}
+	})
+	note(t, "Prometheus has no rule of the earlier release")
+}
+
+// sender sends events with the exporters' token, and retries each event until it is accepted.
 type sender struct {
 	sent, retries atomic.Int64
 	stop          func()
@@ -103,6 +145,7 @@ func containerOf(i int64) string { return fmt.Sprintf("c%d", i) }
 func (e *env) send(t T, p *corev1.Pod) *sender {
 	service := must(e.Set.CoreV1().Services(System).Get(ctx, "kernel-gossip-operator", metav1.GetOptions{}))(t)
 	url := "http://" + service.Spec.ClusterIP + ":8080/webhook/ebpf"
+	token := e.kubectl(t, "-n", Nodes, "create", "token", "kernel-gossip-exporter", "--audience=kernel-gossip")
 	s, done := &sender{}, make(chan struct{})
 	ctx, cancel := context.WithCancel(ctx)
 	s.stop = func() { cancel(); <-done }
@@ -113,7 +156,7 @@ func (e *env) send(t T, p *corev1.Pod) *sender {
 				p.Namespace, p.Name, containerOf(s.sent.Load()), time.Now().Format(time.RFC3339Nano))
 			// A request in progress is not canceled, because its event must be counted if it is
 			// accepted.
-			status, err := request(http.MethodPost, url, "", body)
+			status, err := request(http.MethodPost, url, token, body)
 			if err == nil && status == http.StatusOK {
 				s.sent.Add(1)
 			} else {

@@ -81,16 +81,12 @@ func Make(ctx context.Context, root, out, version string) error {
 		}
 	}
 
-	if err := writeManifests(ctx, c, filepath.Join(files, "kernel-gossip.yaml"), "namespace.create=true"); err != nil {
-		return err
-	}
-	// The other recommended values need the Prometheus Operator.
-	return writeManifests(ctx, c, filepath.Join(files, "kernel-gossip-recommended.yaml"), "namespace.create=true,exporter.profile=production")
+	return writeManifests(ctx, c, filepath.Join(files, "kernel-gossip.yaml"))
 }
 
-// writeManifests renders the chart into one file. The settings have the format of Helm's --set.
-func writeManifests(ctx context.Context, c *chartv2.Chart, path, settings string) error {
-	values, err := strvals.Parse(settings)
+// writeManifests renders the chart into one file.
+func writeManifests(ctx context.Context, c *chartv2.Chart, path string) error {
+	values, err := strvals.Parse("namespace.create=true")
 	if err != nil {
 		return err
 	}

@@ -64,9 +64,5 @@ func TestChart(t *testing.T) {
 	require.NoError(t, err)
 	assert.Contains(t, string(all), `image: "ghcr.io/kernel-gossip/kernel-gossip-exporter:v1.2.3"`+"\n")
 	assert.Less(t, strings.Index(string(all), "kind: Namespace"), strings.Index(string(all), "kind: DaemonSet"))
-	assert.NotContains(t, string(all), "--profile=production")
-
-	recommended, err := os.ReadFile(filepath.Join(out, "files", "kernel-gossip-recommended.yaml"))
-	require.NoError(t, err)
-	assert.Contains(t, string(recommended), "--profile=production")
+	assert.Contains(t, string(all), "--profile=production")
 }
