@@ -783,11 +783,11 @@ groups:
             rate(kernel_gossip_exporter_events_lost_total{reason!="skipped"}[5m]) > 0
           )
         labels: {reason: EventsLost}
-      # KernelGossipMetricsLie compares with the reported CPU usage, and can't fire without it.
+      # The exporter then emulates the reported CPU usage. With a self-signed kubelet certificate, that is normal.
       - record: instance:kernel_gossip_degraded:bool
         expr: |
           group by (cluster, instance) (
-            sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
+            sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!~"success|unverified"}[10m])) > 0
               unless on (cluster, job, instance)
             sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
               and on (cluster, job, instance)

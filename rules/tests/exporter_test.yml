@@ -230,6 +230,11 @@ tests:
         values: 0+4x10 40x30
       - series: kernel_gossip_exporter_reported_polls_total{job="kernel-gossip",instance="node-3",source="kubelet",result="success"}
         values: 0x10 0+4x30
+      # On node-4, the kubelet has signed its own certificate.
+      - series: kernel_gossip_exporter_build_info{job="kernel-gossip",instance="node-4"}
+        values: 1x40
+      - series: kernel_gossip_exporter_reported_polls_total{job="kernel-gossip",instance="node-4",source="kubelet",result="unverified"}
+        values: 0+4x40
     promql_expr_test:
       - expr: count by (instance) (instance:kernel_gossip_degraded:bool{reason="ReportedUsageMissing"})
         eval_time: 16m

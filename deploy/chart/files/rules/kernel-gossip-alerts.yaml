@@ -983,7 +983,7 @@ spec:
       record: instance:kernel_gossip_degraded:bool
     - expr: |
         group by (cluster, instance) (
-          sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!="success"}[10m])) > 0
+          sum by (cluster, job, instance, result) (rate(kernel_gossip_exporter_reported_polls_total{result!~"success|unverified"}[10m])) > 0
             unless on (cluster, job, instance)
           sum by (cluster, job, instance) (rate(kernel_gossip_exporter_reported_polls_total{result="success"}[10m])) > 0
             and on (cluster, job, instance)
