@@ -365,7 +365,8 @@ func (f *Fix) fixEvidence(w *source.Workload) []string {
 	}
 
 	decision, _ := r.Decision()
-	all = append(all, limit.CaveatFrom(decision, ptr.Deref(w.LimitCores, 0)))
+	current := ptr.Deref(w.LimitCores, 0)
+	all = append(all, limit.CaveatFrom(decision, current), limit.PoolCaveat(current, decision.Cores()))
 	if r.Confidence != "" {
 		all = append(all, fmt.Sprintf("The confidence of the recommendation is %s. For details, run: %s", r.Confidence, f.Selection.Command("show", w)))
 	}

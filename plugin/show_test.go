@@ -65,7 +65,7 @@ func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
 	pod := podFinding("cpu_throttle", "young")
 	pod.Spec.Evidence = v1alpha1.Evidence{CPULimitCores: new(0.2), ThrottlePercentage: new(80.0), ActualCPUCores: new(0.047)}
 	pod.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.068}
-	pod.Status.Recommendations = []v1alpha1.Recommendation{{Action: "raise_and_remeasure", SuggestedValue: "1100m", LimitKind: "Backlog", Command: "kubectl patch pod"}}
+	pod.Status.Recommendations = []v1alpha1.Recommendation{{Action: "raise_and_remeasure", SuggestedValue: "1000m", LimitKind: "Backlog", Command: "kubectl patch pod"}}
 	withDeployment := func(paused bool) *bareCluster {
 		d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "young"}}
 		d.Spec.Paused = paused
@@ -81,18 +81,18 @@ func TestShowChangesTheDeploymentInItsFirstMinutes(t *testing.T) {
 	}
 
 	c := withDeployment(false)
-	assert.Equal(t, `Set the CPU limit of container app to 1100m (now 200m).
+	assert.Equal(t, `Set the CPU limit of container app to 1000m (now 200m).
 
 Impact   The CPU limit delays the slowest 1% of requests by 68 ms.
 Problem  Throttled in 80% of CPU periods. The CPU usage was 47m.
-Note     A limit must cover bursts, not the average usage: 200m allows 20 ms of CPU time per 100 ms, and 1100m lets one thread run without a pause. This limit is a step that may be higher than needed, because throttling hides the demand. The request stays, so no more CPU is reserved. Apply it, and run show again in ten minutes.
-Run      kubectl set resources deployment/young -n shop -c app --limits=cpu=1100m
+Note     A limit must cover bursts, not the average usage: 200m allows 20 ms of CPU time per 100 ms, and 1000m lets one thread run without a pause. This limit is a step that may be higher than needed, because throttling hides the demand. The request stays, so no more CPU is reserved. Apply it, and run show again in ten minutes.
+Run      kubectl set resources deployment/young -n shop -c app --limits=cpu=1000m
 Or try   Remove the limit if your policies allow it. Keep the 50m request.
 `, c.output(t, "show deploy/young"))
 	assert.Contains(t, c.output(t, "show deploy/young -o wide"), "A rolling update")
-	assert.Contains(t, c.output(t, "patch deploy/young"), "cpu: 1100m")
+	assert.Contains(t, c.output(t, "patch deploy/young"), "cpu: 1000m")
 
-	pod.Spec.Evidence.StartupCPULimitCores = new(1.1)
+	pod.Spec.Evidence.StartupCPULimitCores = new(1.0)
 	pod.Spec.Evidence.RunningCPULimitCores = new(0.4)
 	assert.Contains(t, withDeployment(false).output(t, "show deploy/young"), "The startup determines this limit, and the running container needs only 400m.")
 

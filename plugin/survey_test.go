@@ -112,19 +112,19 @@ func TestListWithoutInstallation(t *testing.T) {
 		assert.Equal(t, `kernel-gossip is not installed. Measured for 40s with the counters of 2 kubelets.
 
 NAMESPACE  WORKLOAD        CONTAINER  PODS  LIMIT  USAGE  THROTTLED  LIMIT TO TRY
-shop       deployment/web  app        2     200m   90m    80%        1300m
-shop       deployment/db   app        1     600m   410m   25%        1400m
+shop       deployment/web  app        2     200m   90m    80%        1000m
+shop       deployment/db   app        1     600m   410m   25%        1000m
 
 LIMIT TO TRY is an estimate. For the details, add -o wide or use `+"`kubectl gossip show`"+`.
 Not listed: 1 container with little or no throttling, and 1 container without a CPU limit.
 Could not measure 1 container because the node did not respond.
 `, c.output(t, "-A"))
-		assert.Contains(t, c.output(t, "-o markdown"), "|\n| shop | deployment/db | app | 1 | 600m | 410m | 25% | 25% | 1400m | - |\n\nLIMIT TO TRY is")
-		assert.Regexp(t, `(?s) 1400m +- +db-5d4f-0 +n1 +-\n.*The error for down: connection refused.*The kernel-gossip exporter`, c.output(t, "-o wide"))
+		assert.Contains(t, c.output(t, "-o markdown"), "|\n| shop | deployment/db | app | 1 | 600m | 410m | 25% | 25% | 1000m | - |\n\nLIMIT TO TRY is")
+		assert.Regexp(t, `(?s) 1000m +- +db-5d4f-0 +n1 +-\n.*The error for down: connection refused.*The kernel-gossip exporter`, c.output(t, "-o wide"))
 		assert.Contains(t, c.output(t, "-l app=calm"), "No measured container in namespace shop is significantly throttled.")
 		assert.Contains(t, c.output(t, "-l app=none"), "No pods found in namespace shop.")
-		assert.Contains(t, c.output(t, "--window 5s"), " ~1400m\n")
-		assert.Regexp(t, `(?s)~1400m .* \(since start\)\n.*\n\(since start\) The measurement`, c.output(t, "--window 5s -o wide"))
+		assert.Contains(t, c.output(t, "--window 5s"), " ~1000m\n")
+		assert.Regexp(t, `(?s)~1000m .* \(since start\)\n.*\n\(since start\) The measurement`, c.output(t, "--window 5s -o wide"))
 		assert.Contains(t, c.output(t, "--prometheus-url http://prometheus.test"), "Prometheus was not queried because the kubelets responded.")
 	})
 }
@@ -136,7 +136,7 @@ func TestShowWithoutInstallationChecksWhetherTheLimitMayBeRemoved(t *testing.T) 
 		db := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"}}
 		db.Spec.Template.Spec = c.loads[0].Pod().Spec
 		require.NoError(t, c.Create(t.Context(), db))
-		assert.Regexp(t, `(?s)about 1400m.*Remove the limit`, c.output(t, "show deployment/db"))
+		assert.Regexp(t, `(?s)about 1000m.*Remove the limit`, c.output(t, "show deployment/db"))
 
 		defaults := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "defaults"}}
 		defaults.Spec.Limits = []corev1.LimitRangeItem{{Type: corev1.LimitTypeContainer, Default: db.Spec.Template.Spec.Containers[0].Resources.Limits}}
@@ -182,7 +182,7 @@ func TestEstimateHasItsOwnField(t *testing.T) {
 		c := newBareCluster(t)
 		out, warnings, err := c.run(t, "-o json")
 		require.NoError(t, err)
-		assert.Contains(t, out, `"estimatedCPULimitCores": 1.3,`)
+		assert.Contains(t, out, `"estimatedCPULimitCores": 1,`)
 		assert.NotContains(t, out, "setCPULimitTo")
 		assert.Contains(t, warnings, "warning: Could not measure 1 container because the node did not respond")
 		var all []source.Workload
@@ -192,7 +192,7 @@ func TestEstimateHasItsOwnField(t *testing.T) {
 		assert.Nil(t, all[2].ThrottlePercentage)
 
 		require.NoError(t, yaml.Unmarshal([]byte(c.output(t, "-o yaml")), &all))
-		assert.Equal(t, 1.3, *all[0].EstimatedLimitCores)
+		assert.Equal(t, 1.0, *all[0].EstimatedLimitCores)
 		assert.Equal(t, "[]\n", c.output(t, "-o json -l app=calm"))
 	})
 }
@@ -223,7 +223,7 @@ func TestShowAnswersForEveryWorkload(t *testing.T) {
 				assert.Equal(t, want.takes, time.Since(began), name)
 			}
 			out := c.output(t, "show deploy/db"+flag)
-			assert.Contains(t, out, "Limit to try  about 1400m\n              This is an estimate")
+			assert.Contains(t, out, "Limit to try  about 1000m\n              This is an estimate")
 			assert.Contains(t, out, "db-5d4f-0: 100 of 400 periods throttled in 40s")
 			assert.NotContains(t, out, "kubectl set resources")
 		})

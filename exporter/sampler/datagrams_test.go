@@ -277,7 +277,7 @@ func TestTheRecommendedLimitCoversLostDatagrams(t *testing.T) {
 		receiver
 		want string
 	}{
-		"the limit causes a loss":            {receiver{arriving: bursts(1000, length, every), cost: 100 * µs}, "1100m"},
+		"the limit causes a loss":            {receiver{arriving: bursts(1000, length, every), cost: 100 * µs}, "1000m"},
 		"nothing is lost":                    {receiver{arriving: bursts(250, length, every), cost: 200 * µs}, "750m"},
 		"the receiver waits for its backend": {receiver{arriving: steady(330), cost: 200 * µs, batch: 250, backend: every}, "750m"},
 	} {

@@ -34,7 +34,7 @@ func (s stage) until(signal syscall.Signal) stage {
 
 func TestAnEndedRunRaisesTheLimitOnlyIfItWasStillThrottled(t *testing.T) {
 	const term, kill = syscall.SIGTERM, syscall.SIGKILL
-	const unchanged, raised = 0.1, 1.1
+	const unchanged, raised = 0.1, 1.0
 
 	for name, c := range map[string]struct {
 		run       []stage
@@ -79,8 +79,8 @@ func TestARestartedContainerInheritsTheNeedOfAKilledStartup(t *testing.T) {
 		newCores  float64
 		wantCores float64
 	}{
-		"killed by the kubelet":           {run: []stage{boots(20).until(syscall.SIGTERM)}, newCores: 0.1, wantCores: 1.1},
-		"killed after five minutes":       {run: []stage{boots(303).until(syscall.SIGTERM)}, newCores: 0.1, wantCores: 1.1},
+		"killed by the kubelet":           {run: []stage{boots(20).until(syscall.SIGTERM)}, newCores: 0.1, wantCores: 1},
+		"killed after five minutes":       {run: []stage{boots(303).until(syscall.SIGTERM)}, newCores: 0.1, wantCores: 1},
 		"killed while it slept":           {run: []stage{boots(8), sleeps(22).until(syscall.SIGTERM)}, newCores: 0.1},
 		"exited by itself":                {run: []stage{boots(20)}, newCores: 0.1},
 		"restarted with a limit to spare": {run: []stage{boots(20).until(syscall.SIGTERM)}, newCores: 2},

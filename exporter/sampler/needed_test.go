@@ -143,6 +143,6 @@ func TestThrottlingByThePodCountsForItsContainer(t *testing.T) {
 		m.pass(time.Second)
 		s.Sample()
 	}
-	assert.InDelta(t, 2.1, s.groups[8].out.Needed.Recommended, 1e-9, "two threads, of which the container's own counters show one")
+	assert.InDelta(t, 2, s.groups[8].out.Needed.Recommended, 1e-9, "two threads, of which the container's own counters show one")
 	assert.Equal(t, 4, s.Snapshot().CPUs)
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
@@ -21,7 +22,8 @@ func limitSection(c *sampler.Container) section {
 	}
 
 	if model.Recommended > model.Cores {
-		s.add("recommended", limit.Format(model.Recommended), limitReason(c))
+		reason := limitReason(c) + " " + limit.PoolCaveat(model.Cores, model.Recommended)
+		s.add("recommended", limit.Format(model.Recommended), strings.TrimSpace(reason))
 	}
 	if n := c.Needed; n != nil && n.Phases.Startup > model.Cores {
 		s.add("startup", limit.Format(n.Phases.Startup), limit.StartupSentence(n.Phases.Startup, n.Phases.Running))

@@ -73,7 +73,7 @@ func newRow(c *sampler.Container) Row {
 	r := Row{Namespace: c.Namespace, Pod: c.Pod, Container: c.Container, Sampled: c}
 	if cores, ok := c.LimitCores(); ok {
 		r.Limit = &cores
-		if c.Needed != nil && c.Needed.Recommended > cores && !limit.OnlyMarginMissing(cores, c.Needed.Recommended) {
+		if c.Needed != nil && c.Needed.Recommended > cores {
 			r.SetTo = &c.Needed.Recommended
 		}
 	}

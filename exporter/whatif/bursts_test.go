@@ -37,8 +37,8 @@ func TestSmallBurstsDoNotGetAWholeCPU(t *testing.T) {
 	}{
 		"small bursts":         {2, 1000, []float64{10}, "300m", true},
 		"a rare large burst":   {2, 5000, []float64{10, 10, 10, 10, 10, 10, 10, 70}, "700m", true},
-		"long requests":        {10, 8000, []float64{500}, "1100m", false},
-		"a backlog that grows": {2, 300, []float64{10}, "1100m", false},
+		"long requests":        {10, 8000, []float64{500}, "1000m", false},
+		"a backlog that grows": {2, 300, []float64{10}, "1000m", false},
 	} {
 		const untilMs = 400e3
 		var jobs []simJob

@@ -28,13 +28,13 @@ func TestRecommendationDoesNotDependOnTheCgroupThatThrottles(t *testing.T) {
 		container, pod time.Duration // the lengths of the throttled intervals
 		want           string
 	}{
-		"one thread, at the same time":      {1, 80 * ms, 30 * ms, "1100m"},
-		"one thread, the pod for longer":    {1, 30 * ms, 80 * ms, "1100m"},
-		"one thread, one after the other":   {1, 40 * ms, 40 * ms, "1100m"},
-		"two threads, at the same time":     {2, 90 * ms, 40 * ms, "2100m"},
-		"two threads, one after the other":  {2, 45 * ms, 45 * ms, "2100m"},
-		"two threads that also wait a lot":  {2, 30 * ms, 30 * ms, "2100m"},
-		"two threads, mostly by one cgroup": {2, 2 * ms, 90 * ms, "2100m"},
+		"one thread, at the same time":      {1, 80 * ms, 30 * ms, "1000m"},
+		"one thread, the pod for longer":    {1, 30 * ms, 80 * ms, "1000m"},
+		"one thread, one after the other":   {1, 40 * ms, 40 * ms, "1000m"},
+		"two threads, at the same time":     {2, 90 * ms, 40 * ms, "2000m"},
+		"two threads, one after the other":  {2, 45 * ms, 45 * ms, "2000m"},
+		"two threads that also wait a lot":  {2, 30 * ms, 30 * ms, "2000m"},
+		"two threads, mostly by one cgroup": {2, 2 * ms, 90 * ms, "2000m"},
 	} {
 		var n Needs
 		for i := range time.Duration(610) {

@@ -49,7 +49,7 @@ func TestOneStepIsEnough(t *testing.T) {
 	for name, c := range map[string]struct {
 		threads     int
 		quota, want float64
-	}{"one thread": {1, 20, 1.1}, "two threads": {2, 50, 2.1}, "three threads": {3, 100, 3.2}, "eight threads": {8, 270, 8.4}} {
+	}{"one thread": {1, 20, 1.0}, "two threads": {2, 50, 2.0}, "three threads": {3, 100, 3.0}, "eight threads": {8, 270, 8.0}} {
 		for _, coarse := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", only cpu.stat: ", coarse), func(t *testing.T) {
 				var jobs []simJob
@@ -73,13 +73,13 @@ func TestOneStepIsEnough(t *testing.T) {
 				}
 				n.Close()
 				assert.Empty(t, n.Running.Periods)
-				assert.InDelta(t, c.want, n.Recommended(), 1e-9, "the limit is rounded up")
+				assert.InDelta(t, c.want, n.Recommended(), 1e-9, "each thread gets one core")
 				r := n.Result()
 				assert.Equal(t, Saturated, r.Outcome)
 				assert.False(t, r.Step)
 				assert.Equal(t, Predicted, r.AtRecommended.Outcome)
 				assert.Less(t, r.AtRecommended.Ratio, Target)
-				assert.Less(t, r.AtRecommended.High, 0.06)
+				assert.Less(t, r.AtRecommended.High, 0.2, "brief throttling remains possible")
 			})
 		}
 	}
@@ -159,9 +159,9 @@ func TestRecommendationIsSteady(t *testing.T) {
 		limit, need, want float64 // cores
 	}{
 		{"no window is complete", 60, 0.2, 0.3, 0},
-		{"after a minute", 1, 0.2, 0.3, 1.1},
-		{"nobody has raised the limit", 48 * hour, 0.2, 0.3, 1.1},
-		{"half a day at the limit", 12 * hour, 1, 0.3, 1.1},
+		{"after a minute", 1, 0.2, 0.3, 1.0},
+		{"nobody has raised the limit", 48 * hour, 0.2, 0.3, 1.0},
+		{"half a day at the limit", 12 * hour, 1, 0.3, 1.0},
 		{"a day has shown that less is enough", 13 * hour, 1, 0.3, 0.4},
 		{"it rises at once", hour, 1, 0.6, 0.75},
 		{"a day at a lower limit", 24 * hour, 0.6, 0.1, 0.75},
@@ -175,7 +175,7 @@ func TestRecommendationIsSteady(t *testing.T) {
 
 // The periods imitate a Kubernetes recording of one busy thread at a limit of one CPU. The thread
 // is briefly throttled in 2% of its periods.
-func TestBriefThrottlingAddsOnlyTheMargin(t *testing.T) {
+func TestBriefThrottlingDoesNotRaiseAWholeLimit(t *testing.T) {
 	const period = 100 * time.Millisecond
 	for denied, raised := range map[time.Duration]bool{3 * time.Millisecond: false, 30 * time.Millisecond: true} {
 		var n Needs
@@ -188,13 +188,13 @@ func TestBriefThrottlingAddsOnlyTheMargin(t *testing.T) {
 				n.Add(p, false, Bounds{CPUs: 2})
 			}
 		}
-		assert.GreaterOrEqual(t, n.Recommended(), 1.1)
-		assert.Equal(t, raised, n.Recommended() > 1.1, "%g cores after throttled intervals of %s", n.Recommended(), denied)
+		assert.GreaterOrEqual(t, n.Recommended(), 1.0)
+		assert.Equal(t, raised, n.Recommended() > 1, "%g cores after throttled intervals of %s", n.Recommended(), denied)
 	}
 }
 
 // The periods imitate a measurement of two threads on two CPUs. At 2000m, they were throttled for
-// 1.7 ms in 14% of the periods. At 2100m, they were never throttled.
+// 1.7 ms in 14% of the periods.
 func TestFrequentBriefThrottlingAtAllCPUs(t *testing.T) {
 	var n Needs
 	for i := range 6000 {
@@ -204,10 +204,8 @@ func TestFrequentBriefThrottlingAtAllCPUs(t *testing.T) {
 		}
 		n.Add(p, false, Bounds{CPUs: 2})
 	}
-	assert.InDelta(t, 2.1, n.Recommended(), 1e-9)
-	at := 10 * time.Minute
-	lasting(&n, &at, time.Second, 72*3600, 2100*ms, 1990*ms, false)
-	assert.InDelta(t, 2.1, n.Recommended(), 1e-9, "the recommendation does not fall back to 2000m")
+	assert.InDelta(t, 2, n.Recommended(), 1e-9)
+	assert.False(t, n.IsStep())
 }
 
 // A quiet night must not outweigh the startup, because the next start needs as much CPU again.
@@ -318,10 +316,4 @@ func TestResult(t *testing.T) {
 		n.AddSecond(time.Second, trace.Period{Quota: ms, Length: ms}, 0, 1, false, Bounds{})
 		assert.False(t, n.Open())
 	})
-}
-
-func TestLimitIsRoundedAsPeopleTypeIt(t *testing.T) {
-	for needed, want := range map[float64]float64{0.02: 0.03, 0.05: 0.06, 0.2: 0.25, 0.31: 0.35, 0.9: 1.1, 0.95: 1.1, 1: 1.1, 1.5: 1.7, 1.9: 2.1} {
-		assert.InDelta(t, want, Limit(needed), 1e-9, "%g", needed)
-	}
 }

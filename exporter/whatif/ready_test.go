@@ -28,9 +28,9 @@ func TestAThrottledHelperIsNoSecondThread(t *testing.T) {
 		ranFor time.Duration
 		want   float64
 	}{
-		"one thread and a helper":    {26 * ms, 1.1},
-		"two threads":                {13 * ms, 2.1},
-		"two threads on a busy node": {40 * ms, 2.1},
+		"one thread and a helper":    {26 * ms, 1.0},
+		"two threads":                {13 * ms, 2.0},
+		"two threads on a busy node": {40 * ms, 2.0},
 	} {
 		var n Needs
 		for i := range time.Duration(610) {

@@ -10,6 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 )
 
 // young returns the samples of a new container. In the seconds that throttledIn selects, the
@@ -78,11 +79,11 @@ func TestHarmlessThrottlingIsNotReported(t *testing.T) {
 		"scrapes that are hardly slower":       {250, 20, 11, 40 * ms, 300 * ms, 0.45, false},
 		"scrapes that take five times as long": {100, 24, 13, 620 * ms, 160 * ms, 1.1, true},
 		"a busy thread at one core":            {1000, 600, 360, 720 * ms, time.Minute, 0, false},
-		"only the margin is missing":           {1000, 600, 360, 18 * time.Second, time.Minute, 1.1, false},
+		"the model keeps the whole core":       {1000, 600, 360, 18 * time.Second, time.Minute, 1, false},
 		"two busy threads at one core":         {1000, 600, 600, time.Minute, time.Minute, 2.1, true},
 	} {
 		container := withLimit(0, c.milli, "")
-		container.Needed = &sampler.LimitNeeded{Recommended: c.recommended}
+		container.WhatIf = &whatif.Result{Recommended: c.recommended, Measured: float64(c.throttled) / float64(c.periods)}
 		container.Throttling = &sampler.Throttling{Window: time.Minute, Periods: c.periods, Throttled: c.throttled, ThrottledTime: c.throttledTime, Used: c.used}
 		sent, _ := observe(DefaultConfig(), 1, inTurn(container))
 		assert.Equal(t, c.reported, len(sent) > 0, name)

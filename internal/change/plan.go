@@ -12,7 +12,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 // Target is a container to change, together with the constraints on the change.
@@ -194,10 +193,8 @@ func (p *Planner) LimitAsBurstable(name corev1.ResourceName, limit int64) Plan {
 
 // WholeCPUs rounds a wanted limit to whole CPUs. Use it for a Guaranteed container whose present
 // limit is a whole number of CPUs.
-func WholeCPUs(present, want int64) int64 {
-	const unknownCPUs = 0
-	cores := limit.ForGuaranteed(float64(present)/1000, float64(want)/1000, unknownCPUs)
-	return 1000 * int64(math.Ceil(cores))
+func WholeCPUs(_, want int64) int64 {
+	return 1000 * int64(math.Ceil(float64(want)/1000))
 }
 
 // WholeCPUsNote explains why a limit is rounded to whole CPUs.

@@ -36,7 +36,7 @@ func Millicores(cores float64) int64 { return int64(math.Round(1000 * cores)) }
 // Cores returns the limit in cores.
 func (d Decision) Cores() float64 { return float64(d.Millicores) / 1000 }
 
-// String returns the limit as a quantity, such as 1100m.
+// String returns the limit as a quantity, such as 1500m.
 func (d Decision) String() string { return Format(d.Cores()) }
 
 // Caveat returns the sentences that a user must read before setting the limit. It returns "" if the

@@ -14,10 +14,6 @@ const (
 	// Margin is the relative safety margin. It is added to the limit that would have been enough
 	// for past periods.
 	Margin = 0.1
-	// WholeCoreMargin is the relative margin that is added to a whole number of cores. Without this
-	// margin, N busy threads are throttled at a limit of N cores, because helper threads also run
-	// and the kernel hands out quota in slices.
-	WholeCoreMargin = 0.05
 	// HelperCores is the CPU usage that is assumed for helper threads, such as timers, in addition
 	// to the busy threads.
 	HelperCores = 0.05
@@ -45,48 +41,16 @@ func Round(cores float64) float64 {
 	return max(0, steps) * stepMillicores / 1000
 }
 
-// Cover returns the limit that lets threads use the given cores without throttling. It rounds up, and
-// adds [WholeCoreMargin] if the result is a whole number: 1 becomes 1.1, and 2 becomes 2.1.
-func Cover(cores float64) float64 {
-	rounded := Round(cores)
-	if IsWhole(rounded) {
-		return Round((1 + WholeCoreMargin) * rounded)
-	}
-	return rounded
-}
+// WholeCores returns the fewest whole cores that cover a measured need, apart from helper threads. No margin may
+// exceed this number. Runtimes and charts round a limit up to size their thread pools, so 1100m starts a second thread.
+func WholeCores(needed float64) float64 { return max(1, math.Ceil(needed-HelperCores)) }
 
-// WithMargin returns the recommended limit for a measured need. It adds [Margin], but only up to
-// the next whole core. The container would need another thread to use more than that.
-func WithMargin(needed float64) float64 {
-	nextWholeCore := max(1, math.Ceil(needed-HelperCores))
-	return Cover(min((1+Margin)*needed, nextWholeCore))
-}
-
-// Highest returns the highest limit that is ever recommended for a container with access to the
-// given number of CPUs. The result exceeds that number by [WholeCoreMargin], so it must not be used
-// as a request.
-func Highest(cpus int) float64 { return Cover(float64(max(cpus, 1))) }
+// WithMargin returns the recommended limit for a measured need. It adds [Margin], up to [WholeCores].
+func WithMargin(needed float64) float64 { return Round(min((1+Margin)*needed, WholeCores(needed))) }
 
 // IsWhole reports whether a limit is a whole number of cores, and at least one.
 func IsWhole(cores float64) bool {
 	return cores > 1-epsilon && math.Abs(cores-math.Round(cores)) < epsilon
-}
-
-// ForGuaranteed adapts a recommended limit to a container of a Guaranteed pod, whose request equals
-// its limit. If the current limit is a whole number, the container may have exclusive CPUs, which
-// it would lose with a fractional limit. In that case, N busy threads get exactly N cores, without
-// a margin. The result never exceeds the given number of CPUs. Pass 0 if that number is unknown.
-func ForGuaranteed(current, recommended float64, cpus int) float64 {
-	// For example, a recommended limit of 2.1 becomes 2, but 2.5 stays 2.5.
-	withoutMargin := math.Floor(recommended/(1+WholeCoreMargin) + epsilon)
-	if IsWhole(current) && OnlyMarginMissing(withoutMargin, recommended) {
-		recommended = withoutMargin
-	}
-
-	if cpus > 0 {
-		return min(recommended, float64(cpus))
-	}
-	return recommended
 }
 
 // Format returns a limit in millicores, as in a pod's spec, without rounding it up.

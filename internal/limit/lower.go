@@ -9,12 +9,22 @@ import (
 // with this much data, because many workloads have a weekly peak.
 const WeekHours = 156
 
-// RuntimeWarning returns a warning if runtimes see fewer CPUs at the lower of two limits, and ""
-// otherwise. The JVM, .NET and Go round the limit up, whereas automaxprocs and Rust round it down.
-func RuntimeWarning(from, to float64) string {
-	roundUp := func(cores float64) float64 { return max(1, math.Ceil(cores-epsilon)) }
-	roundDown := func(cores float64) float64 { return max(1, math.Floor(cores+epsilon)) }
+// The JVM, .NET, Go and the downward API round a limit up to whole CPUs. automaxprocs and Rust round it down.
+func roundUp(cores float64) float64   { return max(1, math.Ceil(cores-epsilon)) }
+func roundDown(cores float64) float64 { return max(1, math.Floor(cores+epsilon)) }
 
+// PoolCaveat returns a sentence if runtimes see more CPUs at the new limit, and "" otherwise. The current limit
+// is 0 if it is unknown.
+func PoolCaveat(current, recommended float64) string {
+	addsCPU := roundUp(recommended) > roundUp(current) || roundDown(recommended) > roundDown(current)
+	if current <= 0 || !addsCPU {
+		return ""
+	}
+	return "If thread pools are sized from the CPU limit, they and their memory may grow."
+}
+
+// RuntimeWarning returns a warning if runtimes see fewer CPUs at the lower of two limits, and "" otherwise.
+func RuntimeWarning(from, to float64) string {
 	who := "Runtimes such as the JVM, .NET and Go"
 	before := roundUp(from)
 	after := roundUp(to)

@@ -8,21 +8,21 @@ import (
 
 // WithMarginPromQL returns a PromQL expression that applies [WithMargin] to each series of a
 // selector. The first three alternatives correspond to the three ranges of [Round]. The last
-// alternative is [Cover] of the next whole core.
+// alternative is [WholeCores].
 func WithMarginPromQL(needed string) string {
-	rounded := func(cores string, factor, stepsPerCore float64) string {
+	rounded := func(stepsPerCore float64) string {
 		return fmt.Sprintf("ceil(%s * %s - %s) / %s",
-			formatConstant(factor*stepsPerCore), cores, formatConstant(roundingSlack), formatConstant(stepsPerCore))
+			formatConstant((1+Margin)*stepsPerCore), needed, formatConstant(roundingSlack), formatConstant(stepsPerCore))
 	}
 
 	whole := fmt.Sprintf("clamp_min(ceil(%s - %s), 1)", needed, formatConstant(HelperCores))
 	// A comparison drops the series outside its range, and "or" takes the first alternative that remains.
 	// The steps are 10m, 50m and 100m.
 	return strings.Join([]string{
-		rounded(needed, 1+Margin, 100) + " <= 0.1",
-		rounded(needed, 1+Margin, 20) + " < 1",
-		rounded(needed, 1+Margin, 10) + " < " + whole,
-		rounded(whole, 1+WholeCoreMargin, 10),
+		rounded(100) + " <= 0.1",
+		rounded(20) + " < 1",
+		rounded(10) + " < " + whole,
+		whole,
 	}, "\n  or\n")
 }
 

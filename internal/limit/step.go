@@ -1,6 +1,9 @@
 package limit
 
-import "math"
+import (
+	"math"
+	"time"
+)
 
 // MaxStep returns the highest limit that may be recommended while the demand is unknown. The result
 // is the larger of two values. The first value is ten times the current limit, but at least one
@@ -16,7 +19,7 @@ func MaxStep(current float64) float64 {
 
 // ExceedsStep reports whether a recommended limit is more than [MaxStep] allows. Exporters of
 // earlier releases recommend such limits while the demand is unknown, and don't mark them as steps.
-func ExceedsStep(current, recommended float64) bool { return recommended > Cover(MaxStep(current)) }
+func ExceedsStep(current, recommended float64) bool { return recommended > Round(MaxStep(current)) }
 
 // BusyCPUs returns the number of CPUs that a container's threads would keep busy. The argument is
 // the threads' demand in a throttled period, in cores: the CPU time that they used plus the CPU
@@ -78,37 +81,54 @@ func (c Counters) Estimate(cpus int) (Estimate, bool) {
 }
 
 // NextLimit is the only formula that turns counters into a limit. It multiplies [Counters.Wanted] by
-// [CountersFactor]. If the throttled seconds are missing, it uses the throttle ratio instead. The
-// result is capped by [MaxStep] and by the node's number of CPUs. Pass 0 if that number is unknown.
+// [CountersFactor], up to the next whole core. If the throttled seconds are missing, it uses the throttle ratio instead.
+// The result is capped by [MaxStep] and by the node's number of CPUs. Pass 0 if that number is unknown.
 func (c Counters) NextLimit(cpus int) Estimate {
 	throttleRatio := c.ThrottledPeriods / c.Periods
 	hasThrottledSeconds := c.ThrottledSeconds > 0
+	nextWholeCore := math.Floor(c.Limit+epsilon) + 1
 
 	var cores float64
 	switch {
+	case c.isBrief():
+		cores = c.Limit
 	case hasThrottledSeconds && throttleRatio > CarryOverShare:
 		// A thread that always has work needs a whole CPU. On a busy node, it waits for a CPU instead
 		// of being throttled, so the throttled seconds understate its demand.
-		cores = max(CountersFactor*c.Wanted(), 1)
+		cores = max(c.wantedWithMargin(), 1)
 	case hasThrottledSeconds:
-		cores = CountersFactor * c.Wanted()
+		cores = c.wantedWithMargin()
 	case throttleRatio > CarryOverShare: // The ratio no longer shows how much is missing.
-		cores = math.Floor(c.Limit) + 1
+		cores = nextWholeCore
 	default:
 		// A heuristic: 4% of throttled periods give 1.6 times the limit, and 25% give 2.5 times.
-		cores = c.Limit * (1 + 3*math.Sqrt(throttleRatio))
+		cores = min(c.Limit*(1+3*math.Sqrt(throttleRatio)), nextWholeCore)
 	}
 
 	return Bounded(c.Limit, cores, cpus)
 }
 
+func (c Counters) wantedWithMargin() float64 {
+	return min(CountersFactor*c.Wanted(), BusyCPUs(c.Wanted()))
+}
+
+// isBrief reports whether helper threads can explain the throttling. Without the throttled seconds, only its share can tell.
+func (c Counters) isBrief() bool {
+	if c.ThrottledSeconds == 0 {
+		return IsWhole(c.Limit) && c.ThrottledPeriods <= MaxBriefRatio*c.Periods
+	}
+
+	perPeriod := time.Duration(c.ThrottledSeconds / c.ThrottledPeriods * float64(time.Second))
+	return IsBrief(c.Limit, perPeriod, Period)
+}
+
 // Bounded returns the limit that covers the given cores, capped by [MaxStep] and by the node's
 // number of CPUs. Pass 0 if that number is unknown.
 func Bounded(current, cores float64, cpus int) Estimate {
-	wanted := Cover(cores)
+	wanted := Round(cores)
 	if cpus > 0 {
-		wanted = min(wanted, Highest(cpus))
+		wanted = min(wanted, float64(cpus))
 	}
-	largestStep := Cover(MaxStep(current))
+	largestStep := Round(MaxStep(current))
 	return Estimate{Cores: min(wanted, largestStep), Step: largestStep < wanted}
 }

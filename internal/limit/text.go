@@ -1,9 +1,6 @@
 package limit
 
-import (
-	"fmt"
-	"math"
-)
+import "fmt"
 
 // Pod findings, workload findings and web pages all use these sentences.
 const (
@@ -30,14 +27,11 @@ func CompareQuotas(current, higher float64) string {
 }
 
 func describeQuota(cores float64) string {
-	threads := math.Floor(cores/(1+WholeCoreMargin) + epsilon)
-	isForBusyThreads := Millicores(Cover(threads)) == Millicores(cores)
-
 	switch {
-	case isForBusyThreads && threads == 1:
+	case Millicores(cores) == 1000:
 		return "lets one thread run without a pause"
-	case isForBusyThreads:
-		return fmt.Sprintf("lets %.0f threads run without a pause", threads)
+	case IsWhole(cores):
+		return fmt.Sprintf("lets %.0f threads run without a pause", cores)
 	case cores > 1:
 		return "allows " + formatQuota(cores) + " for all threads together"
 	}

@@ -9,11 +9,9 @@ import (
 func TestCompareQuotas(t *testing.T) {
 	for higher, want := range map[float64]string{
 		0.55: "550m allows 55 ms",
-		1:    "1000m allows 100 ms",
-		1.1:  "1100m lets one thread run without a pause",
+		1:    "1000m lets one thread run without a pause",
 		1.3:  "1300m allows 130 ms for all threads together",
-		2.1:  "2100m lets 2 threads run without a pause",
-		50.4: "50400m lets 48 threads run without a pause",
+		2:    "2000m lets 2 threads run without a pause",
 	} {
 		assert.Equal(t, "25m allows 2.5 ms of CPU time per 100 ms, and "+want, CompareQuotas(0.025, higher))
 	}
@@ -37,7 +35,7 @@ func TestCaveatFrom(t *testing.T) {
 		want     string
 	}{
 		"a large step":            {Decision{15800, Step, ""}, 2, LargeStepReason},
-		"a step at its cap":       {Decision{6300, Step, ""}, 2, StepReason},
+		"a step at its cap":       {Decision{6000, Step, ""}, 2, StepReason},
 		"an unknown limit":        {Decision{15800, Step, ""}, 0, StepReason},
 		"capped by the namespace": {Decision{15800, Step, ByNamespace}, 2, CappedReason},
 		"a measured demand":       {Decision{15800, Enough, ""}, 2, ""},

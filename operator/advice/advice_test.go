@@ -92,7 +92,7 @@ func TestTheTalksCurl(t *testing.T) {
 	}, a.Insights)
 	assert.Equal(t, Warning, a.Severity)
 	assert.Equal(t, []Recommendation{
-		{Action: IncreaseCPULimits, SuggestedValue: "2100m", LimitKind: "Step", Confidence: Low,
+		{Action: IncreaseCPULimits, SuggestedValue: "2000m", LimitKind: "Step", Confidence: Low,
 			Reason: "The container is throttled in 78.5% of periods. Its limit is not known, but its usage shows that the limit is at most 1911m. " + limit.StepReason},
 		{Action: ReviewResourceRequests, SuggestedValue: "1500m", Confidence: Medium,
 			Reason: "The CPU request determines where the pod is scheduled, and how much CPU it gets on a busy node. Request at least 1500m, because the container uses 1500m while it is throttled."},
@@ -167,31 +167,31 @@ func TestIncrease(t *testing.T) {
 			cpu: event.CPU{ThrottlePercentage: 60, RecommendedCPULimit: new(0.042)}, confidence: Low, says: "If it is below 50m, raise it to 50m"},
 		"sustained demand": {
 			cpu:   event.CPU{ThrottlePercentage: 90, CPULimit: new(1.0), ActualCPUUsage: new(0.95), ThrottleNs: seconds(30)},
-			value: "2100m", confidence: Low, says: "a limit of 1000m. In a throttled period, it would use about 556m more"},
+			value: "2000m", confidence: Low, says: "a limit of 1000m. In a throttled period, it would use about 556m more"},
 		"demand without bound": {
 			cpu:   event.CPU{ThrottlePercentage: 90, CPULimit: new(1.0), ActualCPUUsage: new(1.0), ThrottleNs: seconds(600)},
-			value: "3200m", confidence: Low, says: "would use about 11111m"},
+			value: "3000m", confidence: Low, says: "would use about 11111m"},
 		"bursts under the average": {
 			cpu:   event.CPU{ThrottlePercentage: 50, CPULimit: new(2.0), ActualCPUUsage: new(1.1), ThrottleNs: seconds(12)},
-			value: "3200m", confidence: Low, says: "would use about 400m"},
+			value: "3000m", confidence: Low, says: "would use about 400m"},
 		"one thread at a fifth of a CPU": {
 			cpu:   event.CPU{ThrottlePercentage: 82, CPULimit: new(0.2), ThrottleNs: seconds(39)},
-			value: "1300m", confidence: Low, says: "limit of 200m"},
+			value: "1000m", confidence: Low, says: "limit of 200m"},
 		"observed for less than a minute": {
 			cpu:   event.CPU{ThrottlePercentage: 82, CPULimit: new(0.2), ThrottleNs: seconds(39), Prediction: &event.Prediction{Outcome: event.OutcomeTooShort}},
 			value: "", confidence: Low, says: "not known yet"},
 		"throttled time unknown": {
 			cpu:   event.CPU{ThrottlePercentage: 40, CPULimit: new(0.5)},
-			value: "1500m", confidence: Low, says: "limit of 500m"},
+			value: "1000m", confidence: Low, says: "limit of 500m"},
 		"limit by the reported percentage": {
 			cpu:   event.CPU{ThrottlePercentage: 40, ReportedCPUUsage: new(0.25), ReportedPercentOfLimit: new(50.0)},
-			value: "1500m", confidence: Low, says: "limit of 500m"},
+			value: "1000m", confidence: Low, says: "limit of 500m"},
 		"limit unknown, seldom throttled": {
 			cpu:   event.CPU{ThrottlePercentage: 10, ActualCPUUsage: new(1.0)},
 			value: "", confidence: Low, says: "is not known"},
 		"limit unknown, denied time known": {
 			cpu:   event.CPU{ThrottlePercentage: 90, ActualCPUUsage: new(1.0), ThrottleNs: seconds(30)},
-			value: "2100m", confidence: Low, says: "would use about 556m"},
+			value: "2000m", confidence: Low, says: "would use about 556m"},
 		"nothing known": {
 			cpu: event.CPU{ThrottlePercentage: 90}, value: "", confidence: Low, says: "is not known"},
 	} {
@@ -238,7 +238,7 @@ func TestAService(t *testing.T) {
 	s := cpu(event.CPU{ThrottlePercentage: 80, ActualCPUUsage: new(1.0), CPULimit: new(2.0)})
 	s.CgroupPath = "/system.slice/nginx.service"
 	a := adviceOn(s)
-	assert.Equal(t, "systemctl set-property nginx.service CPUQuota=320%", a.Recommendations[0].Command)
+	assert.Equal(t, "systemctl set-property nginx.service CPUQuota=300%", a.Recommendations[0].Command)
 	for _, r := range a.Recommendations {
 		assert.NotContains(t, r.Reason, "pod", r.Action)
 		assert.NotContains(t, r.Reason, "Kubernetes", r.Action)

@@ -144,8 +144,7 @@ func (f *Finding) decideFromEvidence() decision {
 	}
 	if current != nil {
 		const findingIsActive = true
-		lacksOnlyMargin := !isRestart && !limit.TooLow(*current, *target, findingIsActive)
-		if *target <= *current || lacksOnlyMargin {
+		if !limit.TooLow(*current, *target, findingIsActive) {
 			return decision{origin: currentLimitSuffices}
 		}
 	}

@@ -144,11 +144,9 @@ func TestRestartAdviceKeepsWholeCPUs(t *testing.T) {
 		value   string
 		rounded bool
 	}{
-		"two busy threads":           {values{"guaranteed": 1, "cpu_limit": 1, "recommended_cpu_limit": 2.1}, "2000m", true},
-		"a fraction":                 {values{"guaranteed": 1, "cpu_limit": 2, "recommended_cpu_limit": 2.6}, "3000m", true},
-		"only the margin is missing": {values{"guaranteed": 1, "cpu_limit": 1, "recommended_cpu_limit": 1.1}, "", true},
-		"no whole CPUs":              {values{"guaranteed": 1, "cpu_limit": 0.5, "recommended_cpu_limit": 1.1}, "1100m", false},
-		"Burstable":                  {values{"cpu_limit": 1, "recommended_cpu_limit": 2.1}, "2100m", false},
+		"a fraction":    {values{"guaranteed": 1, "cpu_limit": 2, "recommended_cpu_limit": 2.6}, "3000m", true},
+		"no whole CPUs": {values{"guaranteed": 1, "cpu_limit": 0.5, "recommended_cpu_limit": 1.1}, "1100m", false},
+		"Burstable":     {values{"cpu_limit": 1, "recommended_cpu_limit": 2.1}, "2100m", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := restartWith(merged(throttled, c.values), nil)

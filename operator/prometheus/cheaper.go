@@ -25,7 +25,12 @@ func (m *measurements) readyCPUs() *float64 {
 		ThrottledPeriods: m.counts.throttledPeriods,
 		ThrottledSeconds: *m.counts.throttledSeconds,
 	}
-	return roundIfInRange(counters.Wanted(), workload.MaxCores)
+	// The counters of short runs are extrapolated, so their quotient can exceed the node's CPUs.
+	cpus := counters.Wanted()
+	if m.NodeCPUs != nil {
+		cpus = min(cpus, float64(*m.NodeCPUs))
+	}
+	return roundIfInRange(cpus, workload.MaxCores)
 }
 
 // filterUsageByLimit returns the usage of the replicas that are at their limit (">=") or below it ("<").

@@ -64,7 +64,7 @@ func TestALimitThatIsTooLow(t *testing.T) {
 	require.Len(t, w.Status.Recommendations, 3)
 	r := w.Status.Recommendations[0]
 	assert.Equal(t, "1200m", r.SuggestedValue)
-	assert.Equal(t, "This limit is expected to be enough for the load so far.", r.Reason)
+	assert.Equal(t, "This limit is expected to be enough for the load so far. If thread pools are sized from the CPU limit, they and their memory may grow.", r.Reason)
 	assert.Equal(t, "kubectl set resources deployment/web -n shop -c app --limits=cpu=1200m", r.Command)
 	assert.Equal(t, `apiVersion: apps/v1
 kind: Deployment

@@ -33,7 +33,7 @@ func TestCheaperFixesFollowTheLimit(t *testing.T) {
 	finding.Spec.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(100.0), CPULimitCores: new(2.0)}
 	finding.Status.Phase = v1alpha1.Active
 	finding.Status.Recommendations = []v1alpha1.Recommendation{{
-		Action: "raise_and_remeasure", SuggestedValue: "6300m", Reason: limit.BacklogReason,
+		Action: "raise_and_remeasure", SuggestedValue: "6000m", Reason: limit.BacklogReason,
 		Effect: strings.Repeat("word ", 30), Warnings: strings.Repeat("word ", 20), Command: "kubectl set resources",
 	}}
 	found := &source.Workload{Summary: *summary.All(nil, []*v1alpha1.WorkloadWhisper{finding})[0]}
@@ -45,6 +45,6 @@ func TestCheaperFixesFollowTheLimit(t *testing.T) {
 		require.NoError(t, Printer{Out: &out, Format: Wide}.Show(w))
 		t.Log("\n" + out.String())
 
-		assert.Regexp(t, `(?s)6300m.*about 8 CPUs.*docs/recommended-limit.md#run-fewer-threads\n.*Remove the limit`, out.String())
+		assert.Regexp(t, `(?s)6000m.*about 8 CPUs.*docs/recommended-limit.md#run-fewer-threads\n.*Remove the limit`, out.String())
 	}
 }

@@ -7,6 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/util/duration"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
@@ -65,6 +67,8 @@ func listCaveats(w *source.Workload) []caveat {
 		"The estimate exceeds the node's allocatable CPUs, so a pod that requests as much cannot be scheduled there.")
 	add(r.NodeUnknown, "(node unknown)",
 		"The node's number of CPUs is unknown, so the estimate may exceed that number.")
+	poolCaveat := limit.PoolCaveat(r.Limit, ptr.Deref(w.EstimatedLimitCores, ptr.Deref(r.FirstStep, 0)))
+	add(poolCaveat != "", "(threads)", poolCaveat)
 	add(r.LargeShare, "(large)", "The estimate is at least half of the node's CPUs.")
 	add(hasFirstStep(w), "(missing metric)",
 		"This limit is a step, so measure again after you set it. Above 50% throttling, an estimate needs container_cpu_cfs_throttled_seconds_total, which kube-prometheus-stack drops by default.")

@@ -13,7 +13,7 @@ func (r *Row) CheaperFixes() cheaper.List {
 			continue
 		}
 
-		known := cheaper.Evidence{Limit: c.Limit, ReadyCPUs: c.readyCPUs()}
+		known := cheaper.Evidence{Limit: c.Limit, ReadyCPUs: c.readyCPUs(c.decidingCounts())}
 		known.RecentUsage, known.EarlierUsage = c.recentAndEarlierUsage()
 		fixes = fixes.With(known.Fixes()...)
 	}
@@ -23,18 +23,21 @@ func (r *Row) CheaperFixes() cheaper.List {
 
 // readyCPUs returns the number of CPUs on which a throttled container's threads were ready to run in
 // throttled periods. Without the throttled seconds, the result is the limit.
-func (c *Container) readyCPUs() float64 {
-	counts := c.decidingCounts()
-
+func (c *Container) readyCPUs(counts *Counts) float64 {
 	// The container and its pod can throttle a thread at the same time. In the sum, one thread would look like two.
 	seconds := max(orZero(counts.ThrottledSeconds), orZero(counts.PodThrottledSeconds))
 
 	// limit.Counters assumes the default CPU period, so the seconds are scaled to that period.
-	return limit.Counters{
+	cpus := limit.Counters{
 		Limit:            c.Limit,
 		ThrottledPeriods: counts.Throttled(),
 		ThrottledSeconds: seconds * limit.Period.Seconds() / c.periodLength().Seconds(),
 	}.Wanted()
+
+	if c.NodeCPUs > 0 {
+		return min(cpus, float64(c.NodeCPUs))
+	}
+	return cpus
 }
 
 // recentAndEarlierUsage returns the usage in the latest measurement, and the average usage from the container's

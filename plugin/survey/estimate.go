@@ -163,7 +163,7 @@ func (c *Container) Estimate() (limit.Estimate, bool) {
 			estimate = other
 		}
 	}
-	return c.adaptToPod(estimate)
+	return c.keepIncrease(estimate)
 }
 
 // estimateFromPeriods returns a limit to try for a throttled container whose throttled seconds are missing.
@@ -174,14 +174,11 @@ func (c *Container) estimateFromPeriods() (limit.Estimate, bool) {
 	}
 
 	known := limit.Counters{Limit: c.Limit, Periods: counts.Periods, ThrottledPeriods: counts.Throttled()}
-	return c.adaptToPod(known.NextLimit(c.NodeCPUs))
+	return c.keepIncrease(known.NextLimit(c.NodeCPUs))
 }
 
-// adaptToPod rounds a limit for the pod's QoS class. It returns false if the result is no increase.
-func (c *Container) adaptToPod(estimate limit.Estimate) (limit.Estimate, bool) {
-	if c.pod != nil && c.pod.guaranteed {
-		estimate.Cores = limit.ForGuaranteed(c.Limit, estimate.Cores, c.NodeCPUs)
-	}
+// keepIncrease returns false if the estimate is no increase.
+func (c *Container) keepIncrease(estimate limit.Estimate) (limit.Estimate, bool) {
 	if estimate.Cores <= c.Limit {
 		return limit.Estimate{}, false
 	}
@@ -204,6 +201,12 @@ func (c *Container) estimateFrom(counts *Counts) limit.Estimate {
 		ThrottledSeconds: scale * counts.allThrottledSeconds() * limit.Period.Seconds() / c.periodLength().Seconds(),
 	}.Estimate(c.NodeCPUs)
 
+	// The sum counts the time twice in which the container and its pod are both throttled.
+	const busyThreadCores = 1
+	if counts.PodThrottledSeconds != nil && limit.BusyCPUs(c.readyCPUs(counts)) == busyThreadCores {
+		estimate.Cores = min(estimate.Cores, busyThreadCores)
+	}
+
 	// A thread that always has work uses a whole CPU if a CPU is free. On a busy node, the thread
 	// spends part of each period waiting for a CPU instead of being throttled, so the throttled
 	// seconds understate its demand. A container that is killed early never shows its full demand.
@@ -211,7 +214,6 @@ func (c *Container) estimateFrom(counts *Counts) limit.Estimate {
 	mostUsageThrottled := counts.CPUSeconds != nil && c.quotaSeconds(counts.Throttled()) > backlogUsage*(*counts.CPUSeconds)
 	hasBacklog := ok && (mostPeriodsThrottled || mostUsageThrottled)
 	if hasBacklog || c.restarting || c.isSaturated(counts) {
-		const busyThreadCores = 1
 		estimate.Cores = max(estimate.Cores, limit.Bounded(c.Limit, busyThreadCores, c.NodeCPUs).Cores)
 	}
 

@@ -63,14 +63,14 @@ func TestEstimateFromKubelet(t *testing.T) {
 		verdict Verdict
 		want    limit.Estimate
 	}{
-		"one thread":                       {func(*load) {}, 8, Throttled, limit.Estimate{Cores: 1.3}},
-		"the pod's cgroup takes half":      {func(l *load) { l.PodShare = 0.5 }, 8, Throttled, limit.Estimate{Cores: 1.3}},
-		"one thread on a busy node":        {func(l *load) { l.Wanted = 0.55 }, 8, Throttled, limit.Estimate{Cores: 1.1}},
+		"one thread":                       {func(*load) {}, 8, Throttled, limit.Estimate{Cores: 1.0}},
+		"the pod's cgroup takes half":      {func(l *load) { l.PodShare = 0.5 }, 8, Throttled, limit.Estimate{Cores: 1.0}},
+		"one thread on a busy node":        {func(l *load) { l.Wanted = 0.55 }, 8, Throttled, limit.Estimate{Cores: 1.0}},
 		"short bursts":                     {func(l *load) { l.Share, l.Wanted = 0.3, 0.55 }, 8, Throttled, limit.Estimate{Cores: 0.7}},
-		"bounded by a small node":          {func(l *load) { l.Limit, l.Wanted = 0.5, 2 }, 2, Throttled, limit.Estimate{Cores: 2.1}},
+		"bounded by a small node":          {func(l *load) { l.Limit, l.Wanted = 0.5, 2 }, 2, Throttled, limit.Estimate{Cores: 2.0}},
 		"a thread pool on a large node":    {func(l *load) { l.Limit, l.Wanted = 2.7, 60 }, 64, Throttled, limit.Estimate{Cores: 8.1, Step: true}},
-		"too few periods in the window":    {func(l *load) { l.PeriodsPerSecond = 1 }, 8, Throttled, limit.Estimate{Cores: 1.3}},
-		"too few periods since the start":  {func(l *load) { l.PeriodsPerSecond, l.Started = 1, time.Now().Add(-time.Second) }, 8, BrieflyThrottled, limit.Estimate{Cores: 1.3}},
+		"too few periods in the window":    {func(l *load) { l.PeriodsPerSecond = 1 }, 8, Throttled, limit.Estimate{Cores: 1.0}},
+		"too few periods since the start":  {func(l *load) { l.PeriodsPerSecond, l.Started = 1, time.Now().Add(-time.Second) }, 8, BrieflyThrottled, limit.Estimate{Cores: 1.0}},
 		"under 5%":                         {func(l *load) { l.Share = 0.03 }, 8, SlightlyThrottled, limit.Estimate{}},
 		"throttling that costs no time":    {func(l *load) { l.Share, l.Wanted = 0.1, 0.201 }, 8, SlightlyThrottled, limit.Estimate{}},
 		"not throttled":                    {func(l *load) { l.Share = 0 }, 8, NotThrottled, limit.Estimate{}},
@@ -112,7 +112,7 @@ func TestThrottlingThatOnlyThePodCounts(t *testing.T) {
 		row := Rows([]*Container{c})[0]
 		assert.InDelta(t, 0.8, *row.Share, 1e-9)
 		assert.InDelta(t, 0.8, *row.LifetimeShare, 1e-9)
-		assert.Equal(t, 1.3, row.Estimate.Cores)
+		assert.Equal(t, 1.0, row.Estimate.Cores)
 	})
 }
 
@@ -122,7 +122,7 @@ func TestShorterCPUPeriod(t *testing.T) {
 		l.PeriodsPerSecond, l.Wanted = 100, 0.28 // 8 ms of each throttled period
 		c := measure(t, l, func(int) string { return strings.ReplaceAll(page(time.Now(), 8, l), "} 100000 ", "} 10000 ") })
 		estimate, _ := c.Estimate()
-		assert.Equal(t, 1.3, estimate.Cores)
+		assert.Equal(t, 1.0, estimate.Cores)
 	})
 }
 
@@ -171,7 +171,7 @@ func TestProblemsAreNeverZero(t *testing.T) {
 				if c.want == Restarted || c.want == JustStarted || c.want == StaleCounters { // one reading has the counters since the start
 					assert.True(t, row.SinceStart)
 					assert.Equal(t, Throttled, row.Verdict)
-					assert.Equal(t, &limit.Estimate{Cores: 1.3}, row.Estimate)
+					assert.Equal(t, &limit.Estimate{Cores: 1.0}, row.Estimate)
 				} else {
 					assert.Nil(t, row.Estimate)
 				}

@@ -111,7 +111,6 @@ func ContainersOf(p *corev1.Pod) []*Container {
 		created:        p.CreationTimestamp.Time,
 		onWindows:      runsOnWindows(p),
 		onLostNode:     isOnLostNode(p),
-		guaranteed:     p.Status.QOSClass == corev1.PodQOSGuaranteed,
 		alwaysRestarts: cmp.Or(p.Spec.RestartPolicy, corev1.RestartPolicyAlways) == corev1.RestartPolicyAlways,
 	}
 

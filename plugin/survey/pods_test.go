@@ -68,7 +68,6 @@ func TestIdleCronJobHasTheRequestOfItsPods(t *testing.T) {
 	all, err := IdleCronJobs(t.Context(), fake.NewFakeClient(job), "shop", labels.Everything(), nil)
 	require.NoError(t, err)
 	require.Len(t, all, 1)
-	assert.True(t, all[0].pod.guaranteed)
 
 	all[0].Recent = &Counts{Seconds: 40, Periods: 400, ThrottledPeriods: 320, ThrottledSeconds: new(25.0)}
 	assert.True(t, Rows(all)[0].RequestEqualsLimit)

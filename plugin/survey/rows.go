@@ -253,7 +253,7 @@ func (c *Container) caveatsFor(cores float64) Caveats {
 		RequestEqualsLimit: c.Request == c.Limit,
 		AbovePodLimit:      hasPodLimit && cores > c.pod.limit(),
 		AboveNode:          c.exceedsNode(cores),
-		NodeUnknown:        c.NodeCPUs == 0 && cores > limit.Highest(smallestNodeCPUs),
+		NodeUnknown:        c.NodeCPUs == 0 && cores > smallestNodeCPUs,
 	}
 }
 

@@ -72,7 +72,5 @@ func TestCaveatsOfAnEstimate(t *testing.T) {
 	pool.Limit, pool.Recent.ThrottledSeconds = 4, new(160.0)
 	row := Rows([]*Container{pool})[0]
 	assert.True(t, row.LargeShare)
-	assert.Equal(t, 8.4, row.Estimate.Cores)
-	pool.pod = &pod{guaranteed: true, whole: &Container{}}
-	assert.Equal(t, 8.0, Rows([]*Container{pool})[0].Estimate.Cores, "a request above the node's CPUs cannot be scheduled")
+	assert.Equal(t, 8.0, row.Estimate.Cores)
 }

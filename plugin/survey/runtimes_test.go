@@ -103,7 +103,7 @@ func TestPodLevelLimitHasTheShareOfItsBusiestContainer(t *testing.T) {
 				assert.InDelta(t, 0.8, *rows[0].Share, 0.03)
 				assert.InDelta(t, 0.04, *rows[0].Usage, 1e-6)
 				require.NotNil(t, rows[0].Estimate)
-				assert.InDelta(t, 1.3, rows[0].Estimate.Cores, 0.2)
+				assert.InDelta(t, 1, rows[0].Estimate.Cores, 1e-9)
 			})
 		})
 	}
@@ -157,7 +157,7 @@ func TestCrashLoops(t *testing.T) {
 				assert.True(t, rows[0].Restarting)
 				assert.GreaterOrEqual(t, rows[0].Restarts, 3)
 				require.NotNil(t, rows[0].Estimate)
-				assert.GreaterOrEqual(t, rows[0].Estimate.Cores, 1.1)
+				assert.GreaterOrEqual(t, rows[0].Estimate.Cores, 1.0)
 			})
 		})
 	}

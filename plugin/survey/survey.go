@@ -78,9 +78,9 @@ type pod struct {
 
 	created time.Time
 	// The field "initialized" is when the last init container ended. It is zero if that is unknown.
-	initialized                         time.Time
-	hasInit, guaranteed, alwaysRestarts bool
-	onWindows, onLostNode               bool
+	initialized             time.Time
+	hasInit, alwaysRestarts bool
+	onWindows, onLostNode   bool
 }
 
 // Problem is the reason why a container with a CPU limit was not measured.

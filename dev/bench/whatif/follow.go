@@ -8,6 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
@@ -47,7 +48,13 @@ func (n *node) run(cores float64) *Run {
 }
 
 func (n *node) enough(cores float64) bool {
-	return cores >= float64(n.cpus) || n.run(cores).Ratio() <= whatif.Target
+	switch {
+	case cores >= float64(n.cpus):
+		return true
+	case limit.IsWhole(cores): // As in the product, brief throttling and the work of helper threads don't count.
+		return n.run(cores).shareAbove(cores) <= whatif.Target || n.run(cores+limit.HelperCores).Ratio() <= whatif.Target
+	}
+	return n.run(cores).Ratio() <= whatif.Target
 }
 
 // need returns the mean usage, and the smallest sufficient limit to within 4%.

@@ -80,23 +80,23 @@ func Advisors() []Advisor {
 			return limit.Estimate{Cores: r.estimated(cpus), Step: true}
 		}},
 		{"doubling", func(r *Run, cpus int) limit.Estimate {
-			return limit.Estimate{Cores: min(2*r.Cores(), limit.Highest(cpus)), Step: true}
+			return limit.Estimate{Cores: min(2*r.Cores(), float64(cpus)), Step: true}
 		}},
 	}
 }
 
 // oneThread is the limit for one busy thread, in cores.
-const oneThread = 1.1
+const oneThread = 1.0
 
 func alwaysOneThread() Advisor {
-	return Advisor{"always 1100m", func(*Run, int) limit.Estimate { return limit.Estimate{Cores: oneThread, Step: true} }}
+	return Advisor{"always 1000m", func(*Run, int) limit.Estimate { return limit.Estimate{Cores: oneThread, Step: true} }}
 }
 
 // baselines returns methods that need no measurement. Their limits suit the recordings on two CPUs.
 func baselines() []Advisor {
 	return []Advisor{
-		{"doubling, at least 1100m", func(r *Run, cpus int) limit.Estimate {
-			doubled := min(2*r.Cores(), limit.Highest(cpus))
+		{"doubling, at least 1000m", func(r *Run, cpus int) limit.Estimate {
+			doubled := min(2*r.Cores(), float64(cpus))
 			return limit.Estimate{Cores: max(doubled, oneThread), Step: true}
 		}},
 		alwaysOneThread(),
@@ -157,11 +157,16 @@ func works(t Traces) []work {
 }
 
 // at returns the share of throttled periods at any limit, interpolated between the recorded limits.
-// A limit that equals the number of CPUs never throttles.
+// A limit that equals the number of CPUs never throttles. The throttling of N busy threads ends abruptly at N
+// cores, so a whole limit is judged by the next higher run.
 func (w work) at(cores float64) float64 {
 	if cores >= float64(w.cpus) {
 		return 0
 	}
+	if i := slices.IndexFunc(w.runs, func(r *Run) bool { return r.Cores() >= cores }); i >= 0 && limit.IsWhole(cores) {
+		return w.runs[i].shareAbove(cores)
+	}
+
 	below, above := w.runs[0], &Run{Limit: time.Duration(w.cpus) * length}
 	for _, r := range w.runs {
 		if r.Cores() <= cores*1.0001 {
@@ -175,6 +180,23 @@ func (w work) at(cores float64) float64 {
 	}
 	part := math.Log(cores/below.Cores()) / math.Log(above.Cores()/below.Cores())
 	return below.Ratio() + part*(above.Ratio()-below.Ratio())
+}
+
+// shareAbove returns the share of periods that needed more than some whole cores, in a run at that limit or a
+// higher one. As in the product, brief throttling and the work of helper threads don't count.
+func (r *Run) shareAbove(wholeCores float64) float64 {
+	shareIn := func(periods []trace.Period) float64 {
+		var above float64
+		for _, p := range periods {
+			wasThrottled := p.Throttled && !limit.IsBrief(r.Cores(), p.Denied, p.Length)
+			usedMore := r.Cores() > wholeCores && p.Used.Seconds() > (wholeCores+limit.HelperCores)*p.Length.Seconds()
+			if wasThrottled || usedMore {
+				above++
+			}
+		}
+		return above / float64(max(len(periods), 1))
+	}
+	return max(shareIn(r.Trace), shareIn(r.Pod))
 }
 
 // smallest returns the lowest sufficient limit.

@@ -14,7 +14,7 @@ import (
 func trivialRules() []Advisor {
 	times := func(factor float64) Advisor {
 		return Advisor{fmt.Sprintf("%g times the limit", factor), func(r *Run, cpus int) limit.Estimate {
-			return limit.Estimate{Cores: min(factor*r.Cores(), limit.Highest(cpus)), Step: true}
+			return limit.Estimate{Cores: min(factor*r.Cores(), float64(cpus)), Step: true}
 		}}
 	}
 	return []Advisor{alwaysOneThread(), times(4), times(5)}
