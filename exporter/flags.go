@@ -94,7 +94,7 @@ func newApp() (*kingpin.Application, *options) {
 }
 
 func (o *options) addWebFlags(app *kingpin.Application) {
-	o.web = kingpinflag.AddFlags(app, ":9955")
+	o.web = kingpinflag.AddFlags(app, ":"+defaultPort)
 	app.Flag("web.telemetry-path", "Path under which metrics are exposed.").Default("/metrics").StringVar(&o.metricsPath)
 	app.Flag("web.enable-pprof", "Serve profiles under /debug/pprof/.").BoolVar(&o.pprof)
 	app.Flag("web.require-token", "In a cluster, show a container only to users who may get its pod. They send a bearer token or use kubectl port-forward. With ?namespace=NAME, permission in that namespace is enough. "+
@@ -124,7 +124,7 @@ func (o *options) addMeasurementFlags(app *kingpin.Application) {
 func (o *options) addKubernetesFlags(app *kingpin.Application) {
 	app.Flag("kubernetes", "Get the names of containers from the API server: on, off, or auto (on in a cluster).").Default("auto").EnumVar(&o.kubernetes, "auto", "on", "off")
 	app.Flag("kubeconfig", "Kubeconfig file or list of files, for running outside the cluster. Default: the service account, or else $KUBECONFIG if --node-name is set.").PlaceHolder("FILE").StringVar(&o.kubeconfig)
-	app.Flag("node-name", "Name of this node in Kubernetes, or of this machine in findings. Default outside Kubernetes: the host name, if the operator runs on another machine.").PlaceHolder("NAME").Envar("NODE_NAME").StringVar(&o.node)
+	app.Flag("node-name", "Name of this node in Kubernetes, or of this machine. Default outside Kubernetes: the scrape target in metrics, and the host name in findings if the operator runs on another machine.").PlaceHolder("NAME").Envar("NODE_NAME").StringVar(&o.node)
 	app.Flag("kubelet.url", "URL of this node's kubelet. Default: from the Node object.").PlaceHolder("URL").StringVar(&o.kubelet.URL)
 	app.Flag("kubelet.token-file", "File with the bearer token for the kubelet. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.TokenFile)
 	app.Flag("kubelet.ca-file", "CA that signed the kubelet's serving certificate. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.CAFile)

@@ -193,6 +193,7 @@ func (e *instance) scrape() map[string]float64 {
 	e.t.Helper()
 	resp := get(e.t, e.url+"/metrics")
 	require.Equal(e.t, http.StatusOK, resp.status)
+	machine := fmt.Sprintf("namespace=%q", strings.TrimPrefix(e.url, "http://")) // A group does not know the exporter's port.
 	series := map[string]float64{}
 	for line := range strings.SplitSeq(strings.TrimSpace(resp.body), "\n") {
 		if strings.HasPrefix(line, "#") {
@@ -201,7 +202,7 @@ func (e *instance) scrape() map[string]float64 {
 		i := strings.LastIndexByte(line, ' ')
 		v, err := strconv.ParseFloat(line[i+1:], 64)
 		require.NoError(e.t, err, line)
-		series[line[:i]] = v
+		series[strings.Replace(line[:i], machine, `namespace=""`, 1)] = v
 	}
 	return series
 }

@@ -86,7 +86,7 @@ func runExporter(ctx context.Context, o *options) error {
 	}
 
 	containers := collector.New(o.collectors, p.sampler.Snapshot, time.Now, o.log)
-	handler, err := o.newHandler(p, access, content{registry: registry, containers: containers.Since, pages: landing, records: records})
+	handler, err := o.newHandler(p, access, content{registry: registry, containers: o.labelServices(containers, p.informer != nil), pages: landing, records: records})
 	if err != nil {
 		return err
 	}

@@ -1,10 +1,12 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"iter"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/collector"
 	"github.com/kernel-gossip/kernel-gossip/exporter/doctor"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
@@ -49,9 +52,28 @@ type scrapeHandler struct {
 	errorLog   scrapeErrors
 }
 
-// containerMetrics returns the containers' metrics for one client. The argument is the time of the
-// sample that this client received in its previous scrape.
-type containerMetrics func(last time.Time) iter.Seq[*dto.MetricFamily]
+// containerMetrics returns the containers' metrics for one client. last is the time of the
+// sample that this client received in its previous scrape. target is the address that the client requested.
+type containerMetrics func(last time.Time, target string) iter.Seq[*dto.MetricFamily]
+
+// defaultPort is where the exporter listens unless a flag says otherwise.
+const defaultPort = "9955"
+
+// labelServices returns the metrics of a set. Outside of Kubernetes, the rules need the machine's name as the namespace.
+func (o *options) labelServices(set *collector.Set, inKubernetes bool) containerMetrics {
+	return func(last time.Time, target string) iter.Seq[*dto.MetricFamily] {
+		if inKubernetes {
+			return set.Since(last, "")
+		}
+		return set.Since(last, cmp.Or(o.node, machineOfTarget(target)))
+	}
+}
+
+// machineOfTarget returns a name for the machine at a scrape target. Cloned machines can share a host name, but the targets of one
+// Prometheus differ. An unusual port stays in the name, because tunnels to several machines differ only in their ports.
+func machineOfTarget(target string) string {
+	return strings.TrimSuffix(target, ":"+defaultPort)
+}
 
 // ServeHTTP serves the exporter's own metrics, followed by the containers' metrics. It remembers each client's
 // last scrape, so that the final counters of an ended container are not sent again and again.
@@ -78,7 +100,7 @@ func (s *scrapeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	// its response in the same format.
 	s.ownMetrics.ServeHTTP(w, r)
 	encoder := expfmt.NewEncoder(w, expfmt.Format(w.Header().Get("Content-Type")))
-	for family := range s.containers(c.lastSampleTime(r)) {
+	for family := range s.containers(c.lastSampleTime(r), r.Host) {
 		if err := encoder.Encode(family); err != nil {
 			s.errorLog.Println("sending", family.GetName()+":", err)
 			return

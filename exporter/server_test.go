@@ -169,9 +169,9 @@ func TestScrapeStateIsPerClient(t *testing.T) {
 	at := time.Now()
 	handler := &scrapeHandler{
 		snapshot: func() *sampler.Snapshot { return &sampler.Snapshot{At: at} }, ownMetrics: promhttp.HandlerFor(prometheus.NewRegistry(), promhttp.HandlerOpts{}),
-		containers: func(last time.Time) iter.Seq[*dto.MetricFamily] {
+		containers: func(last time.Time, _ string) iter.Seq[*dto.MetricFamily] {
 			asked = append(asked, last)
-			return noContainers(last)
+			return noContainers(last, "")
 		},
 		inFlight: make(chan struct{}, 1),
 	}
@@ -199,6 +199,6 @@ func TestScrapeStateIsPerClient(t *testing.T) {
 	assert.Equal(t, at, scrape(one, "10.0.0.2"))
 }
 
-func noContainers(time.Time) iter.Seq[*dto.MetricFamily] {
+func noContainers(time.Time, string) iter.Seq[*dto.MetricFamily] {
 	return func(func(*dto.MetricFamily) bool) {}
 }

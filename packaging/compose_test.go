@@ -9,11 +9,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func TestComposeUsesTheRulesAndLabelsOfTheGuide(t *testing.T) {
+func TestComposeUsesTheRulesOfTheGuide(t *testing.T) {
 	read := func(file string) []string {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
-		return regexp.MustCompile(`rule_files: \S+|honor_labels: .*|\{source_labels: .*`).FindAllString(string(text), -1)
+		return regexp.MustCompile(`rule_files:\s+- \S+`).FindAllString(string(text), -1)
 	}
 
 	guide := read("../docs/install.md")

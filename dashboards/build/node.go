@@ -114,7 +114,8 @@ func node() Dashboard {
 			series(22, "Time lost waiting for memory", "percentunit", "Share of the last 5 minutes in which a container's tasks waited for memory, for the most affected containers.",
 				q(name, highest(record+"memory_stalled:ratio_rate5m", of))).few().whenEmpty(notRecorded),
 			series(23, "Pressure", "percentunit", "Pressure stall information (PSI) of the most affected containers: the share of time in which at least one "+
-				"task waited for a resource. cgroup v1 has no PSI per container. The production profile has only the pressure of memory.",
+				"task waited for a resource. cgroup v1 has no PSI per container. The production profile has only the pressure of memory, "+
+				"unless you set "+setting("pressure")+".",
 				q(name+" {{resource}}", most(by+", resource", atMostOne("sum by ("+by+", resource) (rate("+pressure+"[$__rate_interval]))"), filtered(grown(by+", resource", pressure, ""))))).few().whenEmpty("This panel needs cgroup v2 with PSI."),
 		),
 		details("Network",

@@ -62,7 +62,8 @@ func (s sources) explainProfiles(p *Panel) {
 			whole = false
 			continue
 		}
-		flags, profiles = append(flags, "--collector."+m.Collector), append(profiles, m.OmittedBy...)
+		flags = append(flags, setting(m.Collector))
+		profiles = append(profiles, m.OmittedBy...)
 	}
 	if flags == nil {
 		return
@@ -76,6 +77,11 @@ func (s sources) explainProfiles(p *Panel) {
 	if whole && p.Type != "stat" { // a stat has no room for a sentence
 		p.whenEmpty(cmp.Or(p.FieldConfig.Defaults.NoValue, NoData) + hint)
 	}
+}
+
+// setting returns the flag and the chart's value that bring back all metrics of a collector.
+func setting(collector string) string {
+	return fmt.Sprintf("--collector.%s (exporter.collectors.%[1]s=true in the chart)", collector)
 }
 
 func list(words []string, conjunction string) string {

@@ -180,7 +180,7 @@ func assertStory(t *testing.T, printed string) {
 	assert.Equal(t, 1, strings.Count(printed, "The CPU limit delay"), "the delay is stated once")
 	assert.Regexp(t, `Insight +Metrics show`, printed)
 	assert.Regexp(t, `System calls +[1-9]`, printed)
-	assert.Regexp(t, `Alert +KernelGossip\w+ fired|no alert is shown`, printed)
+	assert.Regexp(t, `Alert +KernelGossipCPULimitHarmful fired|no alert is shown`, printed)
 
 	usage, _ := resultRow(t, printed, "Average usage")
 	assert.InDelta(t, 125, usage, 25)

@@ -6,12 +6,12 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-func TestFirstAlertSkipsUnrelatedAlerts(t *testing.T) {
+func TestOtherAlertsAreNotTheWarning(t *testing.T) {
 	received := webhooks{{path: alertsPath, body: []byte(`{"alerts": [
-		{"labels": {"alertname": "KernelGossipSecurityEvent", "container": "/demo"}},
-		{"labels": {"alertname": "KernelGossipOOMKilled", "container": "/other"}},
-		{"labels": {"alertname": "KernelGossipMetricsLie", "container": "/demo"}}
+		{"labels": {"alertname": "KernelGossipCPULimitHarmful", "workload": "/other"}},
+		{"labels": {"alertname": "KernelGossipMetricsLie", "workload": "/demo"}}
 	]}`)}}
 
-	assert.Equal(t, "KernelGossipMetricsLie", received.firstAlert("/demo"))
+	assert.False(t, received.hasAlert(warning, "/demo"))
+	assert.True(t, received.hasAlert(warning, "/other"))
 }

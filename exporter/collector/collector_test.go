@@ -374,7 +374,7 @@ func TestEndedContainersAreDroppedOnceScraped(t *testing.T) {
 	snap.Containers[1].Group.Gone = at
 	set := set(snap, everything)
 	for last, want := range map[time.Time]bool{{}: true, at: true, at.Add(finalCountersDelay): true, at.Add(finalCountersDelay + 1): false} {
-		text := scrape(t, prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return slices.Collect(set.Since(last)), nil }))
+		text := scrape(t, prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) { return slices.Collect(set.Since(last, "")), nil }))
 		assert.Equal(t, want, strings.Contains(text, "cart-ended"), "scraped at %s", last)
 		assert.Contains(t, text, "cart-7d9f")
 	}
@@ -388,7 +388,7 @@ func TestEndedContainersHaveNoZeros(t *testing.T) {
 	c.Group.Gone, c.Syscalls[0], c.Network, c.Runqueue = at, 0, &sampler.Network{}, &bpf.RunqueueWait{}
 	snap.Containers = []sampler.Container{c}
 	series := func(last time.Time) (counted []string, zeros int) {
-		for family := range set(snap, everything).Since(last) {
+		for family := range set(snap, everything).Since(last, "") {
 			for _, m := range family.GetMetric() {
 				switch {
 				case !strings.Contains(m.String(), c.Pod):

@@ -4,14 +4,17 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 	"unicode/utf8"
 
 	dto "github.com/prometheus/client_model/go"
 	"google.golang.org/protobuf/types/known/timestamppb"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // Exposition builds the response to one scrape. It directly creates the protobuf messages that the
@@ -48,6 +51,7 @@ type Exposition struct {
 // Subject is a container together with its namespace, pod and container labels.
 type Subject struct {
 	*sampler.Container
+	workload    owner.Workload // the labels workload and workload_kind
 	names       [3]*dto.LabelPair
 	sortedNames [3]*dto.LabelPair // the same labels, sorted by name; shared by the series that have no other labels
 	labelErr    error             // why the container can't have any series
@@ -74,9 +78,9 @@ func (c *Subject) omitsAfterEnd(f *Family, isZero bool) bool {
 
 type labelKey struct{ name, value string }
 
-// newExposition starts the response to one scrape, and prepares the labels of each container. lastScrape is
-// zero on a client's first scrape.
-func newExposition(snap *sampler.Snapshot, lastScrape time.Time, familyCount int, classic bool) *Exposition {
+// newExposition starts the response to one scrape, and prepares the labels of each container. See Set.Since
+// for lastScrape and machine.
+func newExposition(snap *sampler.Snapshot, lastScrape time.Time, machine string, familyCount int, classic bool) *Exposition {
 	e := &Exposition{
 		Snapshot:      snap,
 		Containers:    make([]*Subject, 0, len(snap.Containers)),
@@ -99,7 +103,14 @@ func newExposition(snap *sampler.Snapshot, lastScrape time.Time, familyCount int
 		subject.Container = c
 		e.Containers = append(e.Containers, subject)
 
-		for j, value := range [...]string{c.Namespace, c.Pod, c.Container} {
+		namespace := c.Namespace
+		subject.workload = ptr.Deref(c.Workload, owner.Workload{})
+		if isService := machine != "" && strings.HasPrefix(c.Container, "/"); isService {
+			namespace = machine
+			subject.workload = owner.Workload{Name: c.Container, Kind: owner.ServiceKind}
+		}
+
+		for j, value := range [...]string{namespace, c.Pod, c.Container} {
 			subject.names[j], subject.labelErr = e.internLabel(&names[j], value)
 			if subject.labelErr != nil {
 				break

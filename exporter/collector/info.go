@@ -1,10 +1,7 @@
 package collector
 
 import (
-	"cmp"
 	"strings"
-
-	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 )
 
 func newInfo(m *families) update {
@@ -14,8 +11,7 @@ func newInfo(m *families) update {
 		for _, c := range out.Containers {
 			// A directory's name can have any bytes; a label's value must be UTF-8.
 			path := strings.ToValidUTF8(c.Group.Path, "\uFFFD")
-			workload := cmp.Or(c.Workload, &pods.Workload{})
-			out.addFor(c, info, 1, c.PodUID, c.Group.ContainerID, path, string(c.Group.QoS), workload.Name, workload.Kind)
+			out.addFor(c, info, 1, c.PodUID, c.Group.ContainerID, path, string(c.Group.QoS), c.workload.Name, c.workload.Kind)
 		}
 	}
 }

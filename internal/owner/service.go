@@ -15,8 +15,8 @@ import (
 // This file describes the cgroups outside of pods, such as systemd units and containers. The rules and
 // the operator both use it, so that an alert and its finding give the same command.
 
-// ServiceKind is the label workload_kind of a cgroup on a machine without Kubernetes. The scrape job in docs/install.md sets
-// it. That job also sets the label workload to the cgroup's path, and the label namespace to the machine.
+// ServiceKind is the label workload_kind of a cgroup on a machine without Kubernetes. Its label workload is the
+// cgroup's path, and its label namespace is the machine.
 const ServiceKind = "Cgroup"
 
 const (

@@ -203,7 +203,7 @@ func TestAnInhibitedAlertKeepsNoFinding(t *testing.T) {
 		_, answer := b.post(t, PathAlertmanager, `{"version":"4","groupKey":"`+group+`","alerts":[`+strings.Join(alerts, ",")+`]}`)
 		return answer.Message
 	}
-	less := strings.Replace(ours, "MetricsLie", "CPUThrottled", 1)
+	less := strings.Replace(ours, `"KernelGossipMetricsLie"`, `"Throttled","signal":"cpu_throttle"`, 1)
 	for group, want := range map[string]string{"web": "1 stored", "another": "1 ignored"} {
 		assert.Contains(t, post("web", alertJSON("firing", less, figure, started)), "1 stored")
 		assert.Contains(t, post(group, alertJSON("firing", ours, figure, started)), "1 stored")

@@ -4,6 +4,7 @@ services:
     image: ghcr.io/kernel-gossip/kernel-gossip-exporter:v0.1.0
     build: {context: ../.., dockerfile: deploy/Dockerfile.exporter} # if the image can't be pulled
     command: [--no-web.require-token] # Requests to a published port do not come from 127.0.0.1.
+    environment: {NODE_NAME: localhost} # the machine's name in alerts
     restart: unless-stopped
     # CAP_BPF loads programs and creates maps. CAP_PERFMON attaches the programs and lets them read kernel memory.
     # Docker 20 knows neither, and needs SYS_ADMIN instead.

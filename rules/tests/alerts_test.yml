@@ -244,3 +244,33 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{workload="web"}', value: 0.8}
+
+  # Both values come from the most throttled replica of "hidden". The usage of "busy" shows its problem.
+  - name: the description shows hidden throttling
+    interval: 1m
+    input_series:
+      - {series: 'workload:kernel_gossip_harm:max{namespace="shop",container="app",workload="hidden",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.2x15}
+      - {series: 'workload:kernel_gossip_harm:max{namespace="shop",container="app",workload="busy",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.2x15}
+      - {series: 'container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{namespace="shop",container="app",workload="hidden",workload_kind="Deployment",pod="hidden-0"}', values: 0.95x15}
+      - {series: 'container:kernel_gossip_cpu_reported:ratio_limit_avg5m{namespace="shop",container="app",pod="hidden-0"}', values: 0.48x15}
+      - {series: 'container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m{namespace="shop",container="app",workload="hidden",workload_kind="Deployment",pod="hidden-1"}', values: 0.3x15}
+      - {series: 'container:kernel_gossip_cpu_reported:ratio_limit_avg5m{namespace="shop",container="app",pod="hidden-1"}', values: 0.55x15}
+      - {series: 'container:kernel_gossip_cpu_reported:ratio_limit_avg5m{namespace="shop",container="app",pod="busy-0"}', values: 0.9x15}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: KernelGossipCPULimitHarmful
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, workload: hidden, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=hidden&var-container=app
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/hidden was harmed by its CPU limit.
+              description: 'Container app was delayed by about 200ms in the slowest 1% of its requests. The cause was throttling by its CPU limit. Metrics show 48% of the limit in use, but the kernel throttled 95% of the periods. For details, run: kubectl gossip show deployment/hidden -n shop'
+              evidence: app/requests_delayed=0.200
+          - exp_labels: {severity: warning, namespace: shop, workload: busy, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=busy&var-container=app
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/busy was harmed by its CPU limit.
+              description: 'Container app was delayed by about 200ms in the slowest 1% of its requests. The cause was throttling by its CPU limit. For details, run: kubectl gossip show deployment/busy -n shop'
+              evidence: app/requests_delayed=0.200

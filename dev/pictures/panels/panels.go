@@ -67,7 +67,7 @@ func Scenes(ctx context.Context, repository, only string) ([]play.Scene, error) 
 	return scenes, nil
 }
 
-// playDashboard uses the recommended alert set. The dashboards about workloads show the recorded incident.
+// playDashboard plays a recording. The dashboards about workloads show the recorded incident.
 func playDashboard(ctx context.Context, repository string, d build.Dashboard) (_ []play.Scene, err error) {
 	dir := filepath.Join(repository, "dashboards", "testdata")
 	if d.UID == build.UIDLying || d.UID == build.UIDWorkload {

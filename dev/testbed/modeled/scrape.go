@@ -66,7 +66,7 @@ func (s *Scraper) Scrape(options textparse.ParserOptions, age time.Duration, con
 
 	var body bytes.Buffer
 	format := expfmt.NewFormat(expfmt.TypeProtoDelim)
-	for family := range s.set.Since(time.Time{}) {
+	for family := range s.set.Since(time.Time{}, "") {
 		if err := expfmt.NewEncoder(&body, format).Encode(family); err != nil {
 			return nil, fmt.Errorf("encoding %s: %w", family.GetName(), err)
 		}

@@ -22,7 +22,7 @@ const (
 	ms = time.Millisecond
 
 	harmfulDelay = "workload:kernel_gossip_harmful_delay_seconds:max5m"
-	// warnedMinutes covers both alert sets.
+	// warnedMinutes is long enough for a warning.
 	warnedMinutes = `count_over_time(ALERTS{alertname=~"KernelGossip(CPULimitHarmful|RequestsThrottled|IncomingWorkDelayed)",alertstate="firing"}[1h])`
 )
 

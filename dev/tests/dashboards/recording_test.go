@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
+	"github.com/kernel-gossip/kernel-gossip/exporter/collector"
 )
 
 // open evaluates the rules over a recording.
@@ -87,10 +88,10 @@ func TestEveryPanelReturnsData(t *testing.T) {
 // An empty panel must not claim that nothing happened if a profile only omits its metric.
 func TestEmptyPanelsMentionProfiles(t *testing.T) {
 	want := map[string]string{
-		"kernel_gossip_cpu_throttle_duration_seconds_bucket": "With the lean or production profile, this panel needs --collector.throttle.",
-		"kernel_gossip_cpu_runqueue_wait_seconds_bucket":     "With the lean or production profile, this panel needs --collector.runqueue.",
-		"kernel_gossip_syscalls_total":                       "With the lean profile, this panel needs --collector.syscalls.",
-		"container:kernel_gossip_security_events:":           "With the lean profile, this panel needs --collector.security.",
+		"kernel_gossip_cpu_throttle_duration_seconds_bucket": "With the lean or production profile, this panel needs --collector.throttle (exporter.collectors.throttle=true in the chart).",
+		"kernel_gossip_cpu_runqueue_wait_seconds_bucket":     "With the lean or production profile, this panel needs --collector.runqueue (exporter.collectors.runqueue=true in the chart).",
+		"kernel_gossip_syscalls_total":                       "With the lean profile, this panel needs --collector.syscalls (exporter.collectors.syscalls=true in the chart).",
+		"container:kernel_gossip_security_events:":           "With the lean profile, this panel needs --collector.security (exporter.collectors.security=true in the chart).",
 	}
 	seen := map[string]bool{}
 	for _, d := range all(t) {
@@ -104,4 +105,42 @@ func TestEmptyPanelsMentionProfiles(t *testing.T) {
 		}
 	}
 	assert.Len(t, seen, len(want))
+}
+
+// withDefaultProfile removes the metrics that the production profile omits from a recording with classic histograms.
+func withDefaultProfile(r play.Recording) play.Recording {
+	omitted := map[string]bool{}
+	for _, m := range collector.Describe() {
+		for _, suffix := range []string{"", "_bucket", "_count", "_sum"} {
+			omitted[m.Name+suffix] = slices.Contains(m.OmittedBy, "production")
+		}
+	}
+	omitted["kernel_gossip_cpu_runqueue_wait_seconds_sum"] = false
+
+	r.Series = slices.DeleteFunc(slices.Clone(r.Series), func(s play.Series) bool { return omitted[s.Name()] })
+	return r
+}
+
+func TestEveryPanelHasDataByDefaultOrShowsItsSetting(t *testing.T) {
+	full := recorded(t).Classic()
+	withAll, byDefault := open(t, full), open(t, withDefaultProfile(full))
+
+	lostQueries := 0
+	for _, d := range all(t) {
+		want, got := scene(t, withAll, d, nil).Answers, scene(t, byDefault, d, nil).Answers
+		for _, p := range d.content() {
+			explanation := p.Description
+			if len(lines(got[p.ID])) == 0 {
+				explanation = p.FieldConfig.Defaults.NoValue
+			}
+
+			for _, q := range p.Targets {
+				if slices.ContainsFunc(want[p.ID][q.RefID], hasData) && !slices.ContainsFunc(got[p.ID][q.RefID], hasData) {
+					lostQueries++
+					assert.Regexp(t, `production profile, .* --collector\.\w+`, explanation, "%s %s %s", d.UID, p, q.RefID)
+				}
+			}
+		}
+	}
+	assert.Positive(t, lostQueries)
 }

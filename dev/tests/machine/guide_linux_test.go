@@ -100,7 +100,8 @@ func (m *machine) configurePrometheus(t *testing.T) {
 	require.NoError(t, yaml.UnmarshalStrict([]byte(blocks[0]), &ours))
 	debian.RuleFiles = append(debian.RuleFiles, ours.RuleFiles...)
 	debian.ScrapeConfigs = append(debian.ScrapeConfigs, ours.ScrapeConfigs...)
-	debian.Alerting.Alertmanagers = append(debian.Alerting.Alertmanagers, ours.Alerting.Alertmanagers...)
+	assert.Subset(t, ours.Alerting.Alertmanagers, debian.Alerting.Alertmanagers, "the guide keeps the user's Alertmanager")
+	debian.Alerting = ours.Alerting
 
 	merged, err := yaml.Marshal(debian)
 	require.NoError(t, err)
@@ -150,7 +151,7 @@ func (m *machine) testCompose(t *testing.T) {
 	m.follow(t, "Docker", "docker compose")
 
 	m.run(t, `busy=$(docker run -d --cpus=0.05 $files test sh -c 'while :; do :; done')
-		retry query "kernel_gossip_cpu_throttled_periods_total{namespace='localhost',workload=~'.*$busy.*',workload_kind='Cgroup'} > 0"
+		retry query "kernel_gossip_cpu_throttled_periods_total{namespace='localhost',container=~'.*$busy.*'} > 0"
 		query 'kernel_gossip_exporter_probe_attached{probe="requests"} == 1'
 		query 'absent(kernel_gossip_exporter_cgroups_hidden)'`)
 	assert.Contains(t, m.run(t, "curl -fsS http://127.0.0.1:9090/api/v1/rules"), harmful)

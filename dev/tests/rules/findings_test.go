@@ -27,7 +27,7 @@ func backlogged(limit, recommended float64) state {
 	return s
 }
 
-// In each case, one container behaves the same way for 40 minutes. The classic alert warns about every limit that is
+// In each case, one container behaves the same way for 40 minutes. The rules record every limit that is
 // too low after the start. The finding's severity must instead equal the severity of the same pod's event.
 func TestSteadyContainers(t *testing.T) {
 	step := backlogged(2.7, 8.8)

@@ -99,6 +99,12 @@ func TestLeanProfileGivesTheSameCPUFindings(t *testing.T) {
 	want := findings("full")
 	require.NotNil(t, want[66].whisper)
 	assert.Equal(t, want, findings("lean"))
+
+	series, _ := playProfile(t, "lean")
+	require.Len(t, series, 3)
+	for pod, n := range series {
+		assert.LessOrEqual(t, n, 55, pod)
+	}
 }
 
 func TestOnceThrottledServerHasNoMoreSeries(t *testing.T) {

@@ -8,12 +8,10 @@ import (
 
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/model/relabel"
 	"github.com/prometheus/prometheus/promql"
 	promrules "github.com/prometheus/prometheus/rules"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -31,23 +29,6 @@ func readMachineExamples(t *testing.T) []string {
 	return blocks
 }
 
-// readGuidesRelabelings returns the relabelings of the scrape job for a single machine.
-func readGuidesRelabelings(t *testing.T) []*relabel.Config {
-	t.Helper()
-	var config struct {
-		Jobs []struct {
-			Relabelings []*relabel.Config `yaml:"metric_relabel_configs"`
-		} `yaml:"scrape_configs"`
-	}
-	require.NoError(t, yaml.Unmarshal([]byte(readMachineExamples(t)[0]), &config))
-	require.Len(t, config.Jobs, 1)
-
-	for _, r := range config.Jobs[0].Relabelings {
-		require.NoError(t, r.Validate(model.LegacyValidation))
-	}
-	return config.Jobs[0].Relabelings
-}
-
 // hostCgroup is a cgroup on a machine without Kubernetes.
 type hostCgroup struct {
 	machine, path string
@@ -58,8 +39,8 @@ type hostCgroup struct {
 	gauges        map[string]float64 // further or other values, by metric
 }
 
-// scrapeCgroup adds the series of a replica, with the labels that the exporter and the relabelings give to a cgroup.
-func (s *simulation) scrapeCgroup(c hostCgroup, relabelings []*relabel.Config) {
+// scrapeCgroup adds the series of a replica, with the labels that the exporter gives to a cgroup.
+func (s *simulation) scrapeCgroup(c hostCgroup) {
 	if c.cpus > 0 {
 		s.set("node_cpus", c.cpus, "instance", c.machine+":9955")
 	}
@@ -78,9 +59,11 @@ func (s *simulation) scrapeCgroup(c hostCgroup, relabelings []*relabel.Config) {
 			continue
 		}
 
-		series := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel, "namespace")
-		series.Set("container", c.path).Set("instance", c.machine+":9955")
-		relabel.ProcessBuilder(series, relabelings...)
+		series := labels.NewBuilder(sample.Metric).Del(model.MetricNameLabel)
+		series.Set("namespace", c.machine).Set("container", c.path).Set("instance", c.machine+":9955")
+		if name == "container_info" || name == "requests_harmful_delay_seconds" {
+			series.Set("workload", c.path).Set("workload_kind", owner.ServiceKind)
+		}
 		var pairs []string
 		series.Labels().Range(func(l labels.Label) { pairs = append(pairs, l.Name, l.Value) })
 
@@ -116,10 +99,9 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		{machine: "web1", path: "/system.slice/backup.service", harms: []modeledHarm{requestsDelayed, starved}},
 		{machine: "web2", path: "/system.slice/web.service", serves: true},
 	}
-	relabelings := readGuidesRelabelings(t)
 	s := playRules(t, 25*minute, func(s *simulation) {
 		for _, c := range cgroups {
-			s.scrapeCgroup(c, relabelings)
+			s.scrapeCgroup(c)
 		}
 	})
 
@@ -174,8 +156,7 @@ func TestDockerContainerWithTheWholeMachine(t *testing.T) {
 		machine: "web1", path: "/docker/" + strings.Repeat("c", 64), serves: true, harms: []modeledHarm{requestsDelayed}, cpus: 2,
 		gauges: map[string]float64{"cpu_limit_cores": 2, "cpu_recommended_limit_cores": 4.2},
 	}
-	relabelings := readGuidesRelabelings(t)
-	s := playRules(t, 25*minute, func(s *simulation) { s.scrapeCgroup(container, relabelings) })
+	s := playRules(t, 25*minute, func(s *simulation) { s.scrapeCgroup(container) })
 
 	require.Len(t, s.listFiring(), 1)
 	description := s.listFiring()[0].Annotations.Get("description")
@@ -185,12 +166,11 @@ func TestDockerContainerWithTheWholeMachine(t *testing.T) {
 func TestGuidesRuleGivesAConsumerTheWarning(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "sensitive.rules.yml")
 	require.NoError(t, os.WriteFile(file, []byte(readMachineExamples(t)[1]), 0o600))
-	relabelings := readGuidesRelabelings(t)
 	queued := map[string]float64{"cpu_throttle_queue_seconds": 0.5}
 
 	s := playRules(t, 25*minute, func(s *simulation) {
 		for _, path := range []string{"/system.slice/consumer.service", "/system.slice/backup.service"} {
-			s.scrapeCgroup(hostCgroup{machine: "web1", path: path, gauges: queued}, relabelings)
+			s.scrapeCgroup(hostCgroup{machine: "web1", path: path, gauges: queued})
 		}
 	}, file)
 
