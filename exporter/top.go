@@ -7,14 +7,16 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/doctor"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/view"
 )
 
-// showTop shows the containers of this machine, or the containers that another exporter reports. It
-// runs until ctx ends or the user quits.
+// showTop shows the containers that a running exporter reports. Only without such an exporter does it measure
+// this machine, because a delay takes minutes to measure. It runs until ctx ends or the user quits.
 func (o *options) showTop(ctx context.Context, out io.Writer) error {
-	if o.top.URL != "" {
+	local, err := doctor.LocalURL((*o.web.WebListenAddresses)[0], "/")
+	if o.top.URL != "" || (err == nil && o.top.UseRunning(ctx, local)) {
 		return o.top.ShowOther(ctx, out)
 	}
 

@@ -31,7 +31,7 @@ func Columns(sortKey string) []Column {
 		Key:   ByImpact,
 		Title: "Impact",
 		Hint:  "the worst harm that was measured in the last minutes",
-		Text:  func(r *Row) string { return harm.Cell(r.Impact) },
+		Text:  (*Row).ImpactText,
 	}}
 	for _, key := range keys {
 		for _, c := range SortKeys() {
@@ -45,9 +45,13 @@ func Columns(sortKey string) []Column {
 
 func newNumberColumn(c SortKey) Column {
 	format := FormatCPU
-	if slices.Contains([]string{"share", ByThrottled, "needless"}, c.Key) {
+	switch c.Key {
+	case "share", ByThrottled, "needless":
 		format = FormatShare
+	case ByGap:
+		format = formatLostTime
 	}
+
 	return Column{Key: c.Key, Title: c.Title, Hint: c.Hint, Text: func(r *Row) string { return format(c.Value(r)) }}
 }
 
@@ -57,6 +61,15 @@ func FormatCPU(cores *float64) string {
 		return ""
 	}
 	return limit.Format(math.Round(*cores*1000)/1000 + 0) // Adding 0 turns -0 into 0.
+}
+
+// formatLostTime returns the time that threads lost in each second, or "" for nil. A negative gap is noise of the
+// reported usage, and no time was lost.
+func formatLostTime(secondsPerSecond *float64) string {
+	if secondsPerSecond == nil {
+		return ""
+	}
+	return fmt.Sprintf("%.0fms/s", 1000*max(*secondsPerSecond, 0))
 }
 
 // FormatShare returns a percentage, or "" for nil.

@@ -14,6 +14,21 @@ import (
 // eventHold is how long a restart or an OOM kill is shown. It outlasts the kubelet's longest back-off.
 const eventHold = 10 * time.Minute
 
+// delayTakes is the time after the start of the probes in which a harmful delay may not be known yet.
+const delayTakes = 2 * time.Minute
+
+const delayPendingNote = "Measuring began less than two minutes ago, and a delay needs more time. Harm may be missing until then."
+
+func isDelayPending(snap *sampler.Snapshot) bool { return snap.At.Sub(snap.Since) < delayTakes }
+
+// ImpactText returns the row's impact in a few words, or "" if there is none.
+func (r *Row) ImpactText() string {
+	if r.DelayPending {
+		return "needs more time"
+	}
+	return harm.Cell(r.Impact)
+}
+
 func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
 	found := harm.WithRareRequests(impactOfThrottling(c), c.RareRequestDelaySeconds)
 	found = harm.WithQueue(found, c.LastingQueue())

@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -24,8 +25,12 @@ import (
 //go:embed *.html
 var files embed.FS
 
-// updateEvery is the shortest time between two updates of a live view.
-const updateEvery = 2 * time.Second
+const (
+	// updateEvery is the shortest time between two updates of a live view.
+	updateEvery = 2 * time.Second
+	// maxSampleAge is the age at which the pages call their sample old.
+	maxSampleAge = 8 * time.Second
+)
 
 // PageConfig holds the page's data sources and the details that it shows about the exporter.
 type PageConfig struct {
@@ -45,6 +50,8 @@ type Page struct {
 	live   *live.Pages
 	trail  *trail
 	ranker Ranker
+
+	observedAt atomic.Pointer[time.Time] // when the last sample arrived
 }
 
 // NewPage returns a Page. Its live views end when ctx is canceled.
@@ -73,6 +80,7 @@ func NewPage(ctx context.Context, cfg PageConfig) (*Page, error) {
 // Observe adds a sample to the sparklines and the impacts. It must be called with every sample.
 func (p *Page) Observe(snap *sampler.Snapshot) {
 	p.ranker.Observe(snap)
+	p.observedAt.Store(new(time.Now()))
 	p.trail.observe(snap)
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // fact is a measured value, together with the source where a user can verify it. An empty Value
@@ -47,7 +48,9 @@ type containerView struct {
 	Namespace, Pod, Container string
 	Impact, ImpactDetail      string
 	Harmed                    bool
-	Verdict                   []string
+	Cause, Context            []string
+	FirstFix                  string
+	Fix                       *fix
 	Chart                     chart
 	History                   *history // nil if nothing was recorded
 	Limit                     *float64
@@ -84,14 +87,24 @@ func (p *Page) buildContainerView(namespace, pod, name string) (containerView, i
 		v.History = drawHistory(p.Record(record.Query{Namespace: namespace, Pod: pod, Container: name}), snap.At)
 	}
 
-	worst := p.ranker.Impact(c, snap.At)
-	v.Impact = harm.Cell(worst)
-	v.ImpactDetail = harm.Describe(worst)
-	v.Harmed = harm.IsHarm(worst)
-	v.Verdict = summarizeContainer(c)
+	row := newRow(c)
+	p.ranker.judge(&row, snap)
+	v.Impact = row.ImpactText()
+	if !row.DelayPending {
+		v.ImpactDetail = harm.Describe(row.Impact)
+	}
+	v.Harmed = IsHarmed(&row)
+
+	v.Cause = describeThrottling(c)
+	v.Context = describeNeighbors(c)
+	if harm.TypeOf(row.Impact) == v1alpha1.ImpactStalled { // The neighbors may be the cause.
+		v.Cause = append(v.Context, v.Cause...)
+		v.Context = nil
+	}
+	v.FirstFix = describeFirstFix(c, snap.At)
+	v.Fix = chooseFix(&row)
 
 	sections := []section{
-		firstFixSection(c, snap.At),
 		limitSection(c),
 		reportedUsageSection(c, snap.At),
 		cpuCountersSection(c),
@@ -114,9 +127,9 @@ func (p *Page) buildContainerView(namespace, pod, name string) (containerView, i
 	return v, http.StatusOK
 }
 
-// summarizeContainer returns sentences that compare the reported usage with the kernel's
+// describeThrottling returns sentences that compare the reported usage with the kernel's
 // measurements. Values that were not measured are left out.
-func summarizeContainer(c *sampler.Container) []string {
+func describeThrottling(c *sampler.Container) []string {
 	var sentences []string
 	limit, limited := c.LimitCores()
 	if cores := sampler.ReportedCores(c, nil); limited && cores != nil {
@@ -138,6 +151,16 @@ func summarizeContainer(c *sampler.Container) []string {
 		sentences = append(sentences, "The pod-level limit applies to this container. The pod's page has the recommended limit.")
 	}
 
+	if !c.Group.Gone.IsZero() {
+		sentences = append(sentences, "The container has ended. These are its last measurements.")
+	}
+
+	return sentences
+}
+
+// describeNeighbors returns sentences about who used the CPU while the container was throttled or waited.
+func describeNeighbors(c *sampler.Container) []string {
+	var sentences []string
 	if idle, ok := c.Needless(); ok {
 		if 100*idle >= event.NeedlessPercent {
 			sentences = append(sentences, fmt.Sprintf("The CPU was idle for %.0f%% of the throttled time.", 100*idle))
@@ -156,10 +179,6 @@ func summarizeContainer(c *sampler.Container) []string {
 		if causes := cause.AttributeWaiting(subject, c.Waiting(sampler.WaitGroups{}, nil)).Sentence(); causes != "" {
 			sentences = append(sentences, "The container has waited for a CPU. "+causes+".")
 		}
-	}
-
-	if !c.Group.Gone.IsZero() {
-		sentences = append(sentences, "The container has ended. These are its last measurements.")
 	}
 
 	return sentences
@@ -260,8 +279,12 @@ func gapSection(c *sampler.Container) section {
 	add("usage", g.Used, "the kernel's mean")
 	add("accounting", g.Accounting, "kernel minus reported; normally close to 0")
 	add("averaging", g.Averaging, "busiest second minus mean")
-	add("throttled", g.Throttled, "throttled CPU time per second, summed over CPUs")
-	add("contended", g.Contended, "time spent waiting for a CPU while quota was available")
+	if g.Throttled != nil {
+		s.add("throttled", formatLostTime(g.Throttled), "throttled time, summed over CPUs")
+	}
+	if g.Contended != nil {
+		s.add("contended", formatLostTime(g.Contended), "time spent waiting for a CPU while quota was available")
+	}
 	add("demand", g.Demand, "usage plus waiting time, at most the available CPUs; not the usage without a limit")
 
 	return s

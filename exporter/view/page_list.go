@@ -116,10 +116,12 @@ func buildCells(r *Row, columns []Column) []cell {
 // common holds the data that both the list page and the container page show.
 type common struct {
 	PageConfig
-	At       time.Time // zero before the first sample
-	Window   string    // the trailing window over which the ratios are computed
-	Probes   []bpf.Status
-	Emulated bool // no kubelet can be read, so the reported usage is emulated
+	At        time.Time // zero before the first sample
+	IsOld     bool      // the sampler has stalled
+	DelayNote string    // why delays may be missing
+	Window    string    // the trailing window over which the ratios are computed
+	Probes    []bpf.Status
+	Emulated  bool // no kubelet can be read, so the reported usage is emulated
 }
 
 type listView struct {
@@ -138,7 +140,14 @@ func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
 		c.At = snap.At
 		c.Window = formatSeconds(snap.Window)
 		c.Probes = snap.Probes
+		if isDelayPending(snap) {
+			c.DelayNote = delayPendingNote
+		}
 	}
+	if at := p.observedAt.Load(); at != nil {
+		c.IsOld = time.Since(*at) > maxSampleAge
+	}
+
 	return c
 }
 

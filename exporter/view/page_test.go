@@ -122,7 +122,7 @@ func TestListIsCompleteWithoutScript(t *testing.T) {
 	body := s.get("/")
 	assert.Equal(t, s.page.live.Policy(), s.ask("/", "").Header().Get("Content-Security-Policy"))
 	assert.NotContains(t, s.page.live.Policy(), "unsafe")
-	for _, want := range []string{"node-1", "92%", "250m", "960m", "3 of 3 containers", "the durations: no BTF", `http-equiv="refresh"`, "container?container=app&amp;namespace=shop&amp;pod=cart-1"} {
+	for _, want := range []string{"node-1", "92%", "250m", "960ms/s", "3 of 3 containers", "the durations: no BTF", `http-equiv="refresh"`, "container?container=app&amp;namespace=shop&amp;pod=cart-1"} {
 		assert.Contains(t, body, want)
 	}
 	assert.NotContains(t, body, "gone-1")
@@ -440,7 +440,7 @@ func TestVerdict(t *testing.T) {
 		{"a neighbour", waiting(sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by ci/build-1/make."}},
 		{"the node", waiting(sampler.Neighbour{Container: sampler.NodeNeighbour}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by the node's own threads."}},
 	} {
-		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, summarizeContainer(&tc.of)) })
+		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, append(describeThrottling(&tc.of), describeNeighbors(&tc.of)...)) })
 	}
 }
 

@@ -52,6 +52,14 @@ func (r *Ranker) Impact(c *sampler.Container, now time.Time) *v1alpha1.Impact {
 	return slices.MinFunc(found, harm.Compare)
 }
 
+// judge sets a row's impact.
+func (r *Ranker) judge(row *Row, snap *sampler.Snapshot) {
+	row.Impact = r.Impact(row.Sampled, snap.At)
+
+	showsNoHarm := harm.TypeOf(row.Impact) == v1alpha1.ImpactNoMeasuredHarm && !harm.HasRareRequests(row.Impact)
+	row.DelayPending = showsNoHarm && isDelayPending(snap)
+}
+
 // Rank returns the live containers of a sample, the worst impact first. It returns nil before the first sample.
 func (r *Ranker) Rank(snap *sampler.Snapshot) *Ranking {
 	ranking := rankingOf(snap)
@@ -60,8 +68,7 @@ func (r *Ranker) Rank(snap *sampler.Snapshot) *Ranking {
 	}
 
 	for i := range ranking.Containers {
-		row := &ranking.Containers[i]
-		row.Impact = r.Impact(row.Sampled, snap.At)
+		r.judge(&ranking.Containers[i], snap)
 	}
 	Sort(ranking.Containers, ByImpact, false)
 

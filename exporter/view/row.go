@@ -18,8 +18,10 @@ type Row struct {
 	Container string `json:"container"` // the cgroup's path outside Kubernetes
 
 	// Impact is the worst recent impact, or nil if there is no problem. It depends on earlier samples, so
-	// [Top] and [rankingOf] do not set it.
+	// only a [Ranker] sets it.
 	Impact *v1alpha1.Impact `json:"impact,omitempty"`
+	// DelayPending reports that the container is throttled, and that measuring its delay needs more time.
+	DelayPending bool `json:"delay_pending,omitempty"`
 
 	Reported *float64 `json:"reported_cores"`
 	Source   string   `json:"reported_source,omitempty"`
@@ -41,7 +43,7 @@ type Row struct {
 	// if this container hardly waited.
 	TakenBy string   `json:"cpu_taken_by,omitempty"`
 	Demand  *float64 `json:"demand_cores"`
-	// Gap is demand minus reported usage.
+	// Gap is demand minus reported usage. The views show it as lost time, because it is not CPU to add.
 	Gap *float64 `json:"gap_cores"`
 	// Lie measures hidden throttling. It is the throttle ratio times the share of the limit that
 	// appears unused. It is 0 if the container is not throttled, or if its reported usage reaches
@@ -153,6 +155,8 @@ type Ranking struct {
 	Total      int          `json:"total"` // live containers
 	Containers []Row        `json:"containers"`
 	Missing    []Unmeasured `json:"not_measured"`
+	// DelaysPending reports that the measurements began too recently to show every delay.
+	DelaysPending bool `json:"delays_pending,omitempty"`
 }
 
 // Unmeasured describes data that is missing because a probe does not work on this machine.
@@ -170,6 +174,7 @@ func rankingOf(snap *sampler.Snapshot) *Ranking {
 
 	r := &Ranking{At: snap.At, Containers: Top(snap, math.MaxInt), Missing: []Unmeasured{}}
 	r.Total = len(r.Containers)
+	r.DelaysPending = isDelayPending(snap)
 	for _, p := range snap.Probes {
 		if !p.Attached {
 			r.Missing = append(r.Missing, Unmeasured{What: p.Lost, Why: p.Reason})

@@ -29,7 +29,7 @@ const (
 func SortKeys() []SortKey {
 	return []SortKey{
 		{ByName, "Container", "namespace, pod and container; the cgroup's path outside Kubernetes", nil},
-		{ByGap, "Gap", "waiting time that the reported usage does not show", func(r *Row) *float64 { return r.Gap }},
+		{ByGap, "Gap", "time that threads lost in each second, which the reported usage does not show", func(r *Row) *float64 { return r.Gap }},
 		{"share", "Reported of limit", "reported usage as a share of the limit, as a dashboard shows it", func(r *Row) *float64 { return r.ReportedShare }},
 		{ByThrottled, "Throttled", "share of CPU periods in which the kernel throttled the container", func(r *Row) *float64 { return r.ThrottleRatio }},
 		{"needless", "CPU idle", "share of the throttled time in which the CPU was idle", func(r *Row) *float64 { return r.Needless }},

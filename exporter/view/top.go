@@ -43,7 +43,7 @@ func sortKey(value string) string {
 
 // TopOptions are the flags of the command.
 type TopOptions struct {
-	URL string // the exporter to query instead of measuring this machine
+	URL string // the exporter to query
 
 	once   bool
 	output string
@@ -54,13 +54,13 @@ type TopOptions struct {
 // TopFlags adds the flags to the command.
 func TopFlags(command *kingpin.CmdClause) *TopOptions {
 	o := &TopOptions{}
-	command.Flag("once", "Sample for two seconds, print once and exit. This is the default if the output is not a terminal.").BoolVar(&o.once)
+	command.Flag("once", "Print once and exit. This is the default if the output is not a terminal.").BoolVar(&o.once)
 	command.Flag("output", "Output format: table or json (implies --once).").Short('o').Default("table").EnumVar(&o.output, "table", "json")
 	command.Flag("rows", "Number of containers to print. The interactive view scrolls through all containers.").Default("20").IntVar(&o.rows)
 	command.Flag("sort", "Sort order: impact, name, usage, throttled, limit, set, gap, reported, share (reported usage as a share of the limit), demand, "+
 		"idle (throttled while the CPU was idle) or hidden (throttled despite low reported usage).").
 		Default(ByImpact).EnumVar(&o.sort, append(sortKeys(), ByHiddenThrottling, "hidden", "usage", "demand", "idle")...)
-	command.Flag("url", "Show the containers of the exporter at this URL, e.g. http://localhost:9955, instead of this machine's.").PlaceHolder("URL").StringVar(&o.URL)
+	command.Flag("url", "Show the containers of the exporter at this URL, e.g. http://node-1:9955. Default: the exporter that runs on this machine. Without one, top measures by itself.").PlaceHolder("URL").StringVar(&o.URL)
 	return o
 }
 
@@ -72,6 +72,17 @@ func (o *TopOptions) ShowOther(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("--url=%q: must be an exporter's address, such as http://node-1:9955", o.URL)
 	}
 	return o.Show(ctx, out, func() (*Ranking, error) { return queryExporter(ctx, o.URL) })
+}
+
+// UseRunning selects the exporter at the URL if it responds with a ranking, and reports whether it does.
+func (o *TopOptions) UseRunning(ctx context.Context, address string) bool {
+	ranking, err := queryExporter(ctx, address)
+	if err != nil || ranking.At.IsZero() {
+		return false
+	}
+
+	o.URL = address
+	return true
 }
 
 // queryExporter requests the ranking from another exporter's page.
@@ -248,6 +259,10 @@ func printOnce(out io.Writer, o *TopOptions, ranking *Ranking, order sorting) er
 // listNotes returns the notes below the table, which mostly explain what data is missing and why.
 func listNotes(ranking *Ranking) []string {
 	var out []string
+	if ranking.DelaysPending {
+		out = append(out, delayPendingNote)
+	}
+
 	switch {
 	case ranking.Total == 0:
 		out = append(out, "No container or service was found. Run kernel-gossip-exporter doctor to see which cgroups are searched.")

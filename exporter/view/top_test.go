@@ -63,9 +63,9 @@ func TestTable(t *testing.T) {
 	assert.Equal(t, `03:04:05  2 containers, 1 throttled, 1 harmed; 2 shown, by impact
 Throttling over the last 60 s
 
-NAMESPACE  POD     CONTAINER  IMPACT▾         USAGE  THROTTLED  LIMIT  SET TO   GAP
-shop       cart-1  app        latency +129ms   250m        92%   500m       -  960m
-shop       cart-1  idle       -                   -          -      -       -     -
+NAMESPACE  POD     CONTAINER  IMPACT▾         USAGE  THROTTLED  LIMIT  SET TO      GAP
+shop       cart-1  app        latency +129ms   250m        92%   500m       -  960ms/s
+shop       cart-1  idle       -                   -          -      -       -        -
 
 Not measured: the durations (no BTF).
 `, table(t, ranked("shop", "cart-1", "app")))
@@ -75,6 +75,35 @@ func TestTableShowsTheRecommendedLimit(t *testing.T) {
 	snap := ranked("shop", "cart-1", "app")
 	snap.Containers[1].Needed = &sampler.LimitNeeded{Recommended: 1}
 	assert.Regexp(t, `(?s) 500m +1000m .*other replicas`, table(t, snap))
+}
+
+func TestADelayNeedsMoreTimeAfterTheStart(t *testing.T) {
+	for name, c := range map[string]struct {
+		age      time.Duration
+		isHarmed bool
+		want     string
+	}{
+		"just started":       {age: 2 * time.Second, want: `(?s)app +needs more time .*a delay needs more time`},
+		"measured long":      {age: delayTakes, want: `app +none measured`},
+		"harm is found soon": {age: time.Minute, isHarmed: true, want: `app +latency \+129ms`},
+	} {
+		snap := ranked("shop", "cart-1", "app")
+		snap.Since = snap.At.Add(-c.age)
+		snap.Containers[1].RequestsHarmed = c.isHarmed
+
+		assert.Regexp(t, c.want, table(t, snap), name)
+	}
+}
+
+func TestOnlyAnExporterIsUsed(t *testing.T) {
+	for response, want := range map[string]bool{`{"at":"2026-03-01T12:00:00Z"}`: true, `{"status":"ok"}`: false, "<html>": false} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, response) }))
+		t.Cleanup(server.Close)
+
+		var o TopOptions
+		assert.Equal(t, want, o.UseRunning(t.Context(), server.URL), response)
+		assert.Equal(t, want, o.URL != "", response)
+	}
 }
 
 func TestTableOffCluster(t *testing.T) {
@@ -217,21 +246,21 @@ func TestScreen(t *testing.T) {
 	assert.Equal(t, []string{
 		"kernel-gossip  03:04:05  2 containers, 1 throttled, 1 harmed",
 		"Throttling over the last 60 s; by impact",
-		"NAMESPACE  POD     CONTAINER  IMPACT▾         USAGE        THROTTLED  LIMIT  SET TO   GAP",
-		"shop       cart-1  app        latency +129ms   250m  █████████░  92%   500m       -  960m",
-		"shop       cart-1  idle       -                   -                -      -       -     -",
+		"NAMESPACE  POD     CONTAINER  IMPACT▾         USAGE        THROTTLED  LIMIT  SET TO      GAP",
+		"shop       cart-1  app        latency +129ms   250m  █████████░  92%   500m       -  960ms/s",
+		"shop       cart-1  idle       -                   -                -      -       -        -",
 		"",
 		"Not measured: the durations (no BTF).",
 		" q  quit   ← →  sort by another column   r  reverse   ↑ ↓  scroll   space  pause",
 	}, texts(v.drawLines(120, 30)))
 
-	narrow := texts(v.drawLines(85, 30))
+	narrow := texts(v.drawLines(88, 30))
 	assert.Contains(t, narrow[3], "250m        92%", "without bars where there is no room for them")
 	long := v
 	long.ranking = rankOf(ranked("shop", "cart-1", "/"+strings.Repeat("x", 60)+"/end"))
-	cut := texts(long.drawLines(96, 30))
+	cut := texts(long.drawLines(99, 30))
 	assert.Contains(t, cut[3], "…xxxxxxxxxxxxxxxxx/end  latency +129ms", "names are cut so that the values fit")
-	assert.Len(t, []rune(cut[3]), 96)
+	assert.Len(t, []rune(cut[3]), 99)
 	for _, size := range [][2]int{{1, 1}, {40, 5}, {80, 8}, {300, 2}} {
 		lines := v.drawLines(size[0], size[1])
 		assert.LessOrEqual(t, len(lines), size[1])
@@ -254,14 +283,14 @@ func TestExtraColumns(t *testing.T) {
 	v := view{order: sorting{key: ByImpact}, ranking: rankOf(snap)}
 	wide := texts(v.drawLines(150, 30))
 	assert.Contains(t, wide[2], "GAP  CPU TAKEN BY")
-	assert.Contains(t, texts(v.drawLines(100, 30))[3], "250m        92%   500m       -  960m  ci/build-1/make", "the bars are dropped before the extra column")
-	narrow := texts(v.drawLines(85, 30))
+	assert.Contains(t, texts(v.drawLines(103, 30))[3], "250m        92%   500m       -  960ms/s  ci/build-1/make", "the bars are dropped before the extra column")
+	narrow := texts(v.drawLines(88, 30))
 	assert.NotContains(t, narrow[2], "CPU TAKEN BY")
-	assert.True(t, strings.HasSuffix(narrow[3], "960m"), narrow[3])
+	assert.True(t, strings.HasSuffix(narrow[3], "960ms/s"), narrow[3])
 	assert.Contains(t, table(t, snap), "ci/build-1/make")
 
 	v.order.key = sortKey("idle")
-	assert.Contains(t, texts(v.drawLines(150, 30))[3], "960m        90%", "the sort order adds its column")
+	assert.Contains(t, texts(v.drawLines(150, 30))[3], "960ms/s        90%", "the sort order adds its column")
 }
 
 func TestScrolls(t *testing.T) {

@@ -24,8 +24,7 @@ import (
 var files embed.FS
 
 // MaxViewers is the maximum number of simultaneous live viewers, because each update is rendered
-// once per viewer. Additional viewers get the status 503, and their pages reload periodically
-// instead.
+// once per viewer. Additional viewers get the status 503, and their pages poll instead.
 const MaxViewers = 16
 
 // Options configures [Pages].

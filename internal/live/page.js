@@ -3,25 +3,109 @@
 // streams the part that changes, which the server renders and escapes.
 const live = document.getElementById("live");
 const state = document.getElementById("state");
-let stream;
+const search = document.querySelector("input[type=search]");
 
-// show replaces the changing part. Open details stay open, and the focus stays where it was.
-function show(html) {
+// The server sends an event every two seconds, even if nothing has changed.
+const maxSilence = 8000;
+const retryEvery = 5000;
+
+let stream;
+let connectedAt = 0;
+let heardAt = Date.now(); // when the server last confirmed its data
+let shownAt = heardAt; // the same for the data on the screen
+let isConnected = false;
+let isPressed = false;
+let postponed = null; // an update that waits for the end of a click or a selection
+let lostScroll = null; // where the user was before the content became too short
+const opened = new Set(); // includes details that are currently missing from the page
+
+function isSelecting() {
   const selection = document.getSelection();
-  if (!selection.isCollapsed && live.contains(selection.anchorNode)) return; // the user is selecting text
-  const opened = new Set([...live.querySelectorAll("details[open]")].map((d) => d.id));
-  const active = live.contains(document.activeElement) ? document.activeElement : null;
-  const href = active?.getAttribute("href") ?? null;
-  const details = active?.closest("details")?.id;
+  return !selection.isCollapsed && live.contains(selection.anchorNode);
+}
+
+// receive takes an update, or null if the data has not changed.
+function receive(html) {
+  heardAt = Date.now();
+  isConnected = true;
+  postponed = html ?? postponed;
+  refresh();
+}
+
+// refresh shows the latest update, unless that would end a click or a selection. It then says how current the page is.
+function refresh() {
+  if (postponed !== null && !isPressed && !isSelecting()) {
+    show(postponed);
+    postponed = null;
+  }
+  if (postponed === null) shownAt = heardAt;
+
+  const time = new Date(shownAt).toLocaleTimeString();
+  if (Date.now() - heardAt > maxSilence) setState("old", `No connection. This data is from ${time}.`);
+  else if (postponed !== null && isSelecting()) setState("old", `Paused while text is selected. This data is from ${time}.`);
+  else if (isConnected) setState("live", "connected");
+  else setState("", "connecting …");
+}
+
+function setState(kind, text) {
+  state.className = kind;
+  if (state.textContent !== text) state.textContent = text; // A screen reader announces each change.
+}
+
+// show replaces the changing part.
+function show(html) {
+  const restoreFocus = rememberFocus();
+  const restoreScroll = rememberScroll();
+  rememberOpened();
+
+  live.innerHTML = html;
+  addCopy();
+
+  restoreOpened();
+  restoreScroll();
+  restoreFocus();
+}
+
+function rememberOpened() {
+  for (const d of live.querySelectorAll("details")) {
+    if (d.open) opened.add(d.id);
+    else opened.delete(d.id);
+  }
+}
+
+function restoreOpened() {
+  for (const d of live.querySelectorAll("details")) d.open = opened.has(d.id);
+}
+
+// rememberScroll returns a function that keeps the topmost row in its place, even if rows above it come or go.
+function rememberScroll() {
+  const y = lostScroll?.to === scrollY ? lostScroll.from : scrollY;
+  const row = [...live.querySelectorAll("[id]")].find((e) => e.getBoundingClientRect().bottom > 0);
+  const top = row?.getBoundingClientRect().top;
+
+  return () => {
+    const next = y > 0 && row && document.getElementById(row.id);
+    const wanted = next ? scrollY + next.getBoundingClientRect().top - top : y;
+    scrollTo(scrollX, wanted);
+    lostScroll = scrollY < wanted - 1 ? { from: wanted, to: scrollY } : null;
+  };
+}
+
+// rememberFocus returns a function that focuses the successor of the focused element.
+function rememberFocus() {
+  const active = document.activeElement;
+  if (!live.contains(active)) return () => {};
+
+  const href = active.getAttribute("href");
+  const details = active.closest("details")?.id;
   const scope = () => details ? document.getElementById(details) : live;
   const buttons = () => [...(scope()?.querySelectorAll(".copy") ?? [])];
   const copy = buttons().indexOf(active);
-  live.innerHTML = html;
-  addCopy();
-  for (const d of live.querySelectorAll("details")) if (opened.has(d.id)) d.open = true;
-  if (!active) return;
-  const next = buttons()[copy] ?? scope()?.querySelector(href === null ? "summary" : `a[href="${CSS.escape(href)}"]`);
-  next?.focus({ preventScroll: true });
+
+  return () => {
+    const next = buttons()[copy] ?? scope()?.querySelector(href === null ? "summary" : `a[href="${CSS.escape(href)}"]`);
+    next?.focus({ preventScroll: true });
+  };
 }
 
 // addCopy adds a Copy button to each command and patch.
@@ -47,32 +131,76 @@ live.addEventListener("click", (event) => {
   button.textContent = "Copied";
 });
 
-function open() {
+// A click is lost if its element is replaced between the press and the release.
+live.addEventListener("pointerdown", () => { isPressed = true; });
+for (const type of ["pointerup", "pointercancel", "contextmenu"]) {
+  addEventListener(type, () => setTimeout(() => { isPressed = false; }, 300)); // The click follows the release.
+}
+
+function connect() {
+  stream?.close();
+  connectedAt = Date.now();
   stream = new EventSource(location.href);
-  stream.addEventListener("view", (event) => {
-    show(event.data);
-    state.textContent = "connected";
-    state.className = "live";
-  });
+  stream.addEventListener("view", (event) => receive(event.data));
+  stream.addEventListener("unchanged", () => receive(null));
   stream.addEventListener("error", () => {
-    state.className = "";
-    if (stream.readyState !== EventSource.CLOSED) {
-      state.textContent = "reconnecting …";
-      return;
-    }
-    state.textContent = "not connected, reloads";
-    setTimeout(() => location.reload(), 10000);
+    isConnected = false;
+    if (stream.readyState === EventSource.CLOSED) fetchOnce();
   });
 }
+
+// fetchOnce updates a page whose stream was rejected, because the server has too many viewers. Unlike a reload,
+// a failed fetch keeps the page.
+async function fetchOnce() {
+  const response = await fetch(location.href).catch(() => null);
+  const page = new DOMParser().parseFromString(await response?.text().catch(() => "") ?? "", "text/html");
+  const part = page.getElementById("live");
+  if (part) receive(part.innerHTML);
+}
+
+// A frozen server or a broken network leaves the stream open, so only silence reveals them.
+setInterval(() => {
+  if (document.hidden) return;
+  const isBroken = stream?.readyState === EventSource.CLOSED || Date.now() - heardAt > maxSilence;
+  if (isBroken && Date.now() - connectedAt > retryEvery) connect();
+  refresh();
+}, 1000);
+
+function savePlace() {
+  rememberOpened();
+  history.replaceState({ opened: [...opened], y: scrollY, search: search?.value }, "");
+}
+
+// restorePlace undoes a reload, or a return with Back. The URL holds the submitted search and the order.
+function restorePlace() {
+  history.scrollRestoration = "manual";
+  if (!history.state) return;
+
+  for (const id of history.state.opened) opened.add(id);
+  restoreOpened();
+  if (search) search.value = history.state.search;
+  scrollTo(0, history.state.y);
+}
+
+let saving;
+for (const type of ["toggle", "input", "scroll"]) {
+  addEventListener(type, () => {
+    clearTimeout(saving); // Browsers limit the rate of replaceState.
+    saving = setTimeout(savePlace, 100);
+  }, { capture: true });
+}
+addEventListener("beforeunload", savePlace);
 
 // Close the stream while the page is hidden, so that the page does not count as a live viewer.
 document.addEventListener("visibilitychange", () => {
   stream?.close();
-  if (!document.hidden) open();
+  if (!document.hidden) connect();
 });
 // Also close the stream when the user leaves the page. Reopen it if the browser restores the page
 // from its cache.
 addEventListener("pagehide", () => stream?.close());
-addEventListener("pageshow", (event) => { if (event.persisted) open(); });
+addEventListener("pageshow", (event) => { if (event.persisted) connect(); });
+
 addCopy();
-if (!document.hidden) open();
+restorePlace();
+if (!document.hidden) connect();

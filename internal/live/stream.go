@@ -13,15 +13,15 @@ import (
 // disconnected.
 const writeTimeout = 10 * time.Second
 
-// streamUpdates calls the given render function repeatedly, and sends a server-sent event whenever the
-// output changes. It returns when the viewer disconnects or the server shuts down.
+// streamUpdates calls the given render function repeatedly, and sends a server-sent event with the
+// output if that has changed. It returns when the viewer disconnects or the server shuts down.
 func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render func(*bytes.Buffer) error) {
 	select {
 	case p.viewers <- struct{}{}: // a semaphore with one slot per viewer
 		defer func() { <-p.viewers }()
 	default:
 		w.Header().Set("Retry-After", "10")
-		http.Error(w, fmt.Sprintf("the limit of %d live viewers is reached; the page reloads periodically instead", cap(p.viewers)), http.StatusServiceUnavailable)
+		http.Error(w, fmt.Sprintf("the limit of %d live viewers is reached; the page polls instead", cap(p.viewers)), http.StatusServiceUnavailable)
 		return
 	}
 
@@ -55,7 +55,7 @@ func (p *Pages) streamUpdates(w http.ResponseWriter, r *http.Request, render fun
 
 		event.Reset()
 		if bytes.Equal(body.Bytes(), lastSent.Bytes()) {
-			event.WriteString(":\n\n") // send an empty comment; the write fails if the viewer has disconnected
+			writeEvent(&event, "unchanged", "") // Without events, the page marks its data as old.
 		} else {
 			writeEvent(&event, "view", body.String())
 			body, lastSent = lastSent, body

@@ -104,6 +104,17 @@ func (v *view) buildRow(w rankedWorkload) row {
 	return r
 }
 
+// listTexts returns what the list shows of a closed row.
+func (r row) listTexts() []string {
+	texts := []string{r.Namespace + "/" + r.Name, r.Kind, r.Impact, r.Since}
+	if l := r.Limit; l != nil {
+		columns := l.Columns()
+		texts = append(texts, columns.Usage, l.Throttling(), columns.Limit, columns.SetTo, l.Trend)
+	}
+
+	return append(texts, r.Sentences...)
+}
+
 // addLimit adds the section about a CPU limit, if the row has room. The row's columns show the first
 // limit that has a finding.
 func (r *row) addLimit(l *limit) {

@@ -129,7 +129,7 @@ func (v *view) selectRows(ctx context.Context, all []rankedWorkload, allowed *id
 			continue
 		}
 		v.Empty = false
-		if v.Search != "" && !matchesSearch(shown, v.Search) {
+		if v.Search != "" && !v.matchesSearch(w, shown) {
 			continue
 		}
 
@@ -195,10 +195,10 @@ func (v *view) hasNewResult(w *v1alpha1.WorkloadWhisper) bool {
 	return hasResult && v.now.Sub(last.ObservedAt.Time) < time.Hour
 }
 
-// matchesSearch reports whether every search word occurs in the workload's names, signal types or
-// severities.
-func matchesSearch(w *summary.Workload, search string) bool {
-	texts := []string{w.Namespace, w.Kind, w.Name}
+// matchesSearch reports whether every search word occurs in the workload's row, or in the names, signal types or
+// severities of its shown findings.
+func (v *view) matchesSearch(ranked rankedWorkload, w *summary.Workload) bool {
+	texts := v.buildRow(ranked).listTexts()
 	for _, k := range w.Whispers {
 		texts = append(texts, k.Spec.PodName, k.Spec.ContainerName, k.Spec.NodeName, string(k.Spec.SignalType), k.Spec.AlertName, string(k.Spec.Severity))
 		texts = append(texts, k.Status.Alerts...)
@@ -209,7 +209,7 @@ func matchesSearch(w *summary.Workload, search string) bool {
 	}
 
 	all := strings.ToLower(strings.Join(texts, "\n"))
-	for word := range strings.FieldsSeq(strings.ToLower(search)) {
+	for word := range strings.FieldsSeq(strings.ToLower(v.Search)) {
 		if !strings.Contains(all, word) {
 			return false
 		}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"net/http/httptest"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -36,6 +35,21 @@ func newWhisper(i int) *v1alpha1.KernelWhisper {
 	return w
 }
 
+func serveFindings(t *testing.T, all *atomic.Pointer[store.Findings]) *server {
+	t.Helper()
+	ctx, stop := context.WithCancel(context.Background())
+	p, err := view.NewPage(ctx, view.PageConfig{
+		Findings: func(context.Context) (store.Findings, error) { return *all.Load(), nil },
+		Visible: func(http.ResponseWriter, *http.Request) view.Visible {
+			return func(context.Context, string) (bool, error) { return true, nil }
+		},
+		Cluster: true, ExporterNamespace: "kernel-gossip-node", GrafanaURL: "http://grafana.example", Log: slog.New(slog.DiscardHandler),
+	})
+	require.NoError(t, err)
+
+	return newServer(t, p, stop)
+}
+
 func TestOperatorPage(t *testing.T) {
 	var all atomic.Pointer[store.Findings]
 	many := store.Findings{}
@@ -49,18 +63,7 @@ func TestOperatorPage(t *testing.T) {
 	many.Whispers = append(many.Whispers, worst)
 	all.Store(&many)
 
-	ctx, stop := context.WithCancel(context.Background())
-	p, err := view.NewPage(ctx, view.PageConfig{
-		Findings: func(context.Context) (store.Findings, error) { return *all.Load(), nil },
-		Visible: func(http.ResponseWriter, *http.Request) view.Visible {
-			return func(context.Context, string) (bool, error) { return true, nil }
-		},
-		Cluster: true, ExporterNamespace: "kernel-gossip-node", GrafanaURL: "http://grafana.example", Log: slog.New(slog.DiscardHandler),
-	})
-	require.NoError(t, err)
-	server := httptest.NewServer(p)
-	t.Cleanup(func() { stop(); server.Close() })
-	url := server.URL + view.FindingsPath
+	url := serveFindings(t, &all).URL + view.FindingsPath
 
 	t.Run("is small", func(t *testing.T) {
 		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, http.NoBody)

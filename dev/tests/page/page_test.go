@@ -1,4 +1,4 @@
-// Package page tests the exporter's landing page in a real browser: Debian's
+// Package page tests the pages of both programs in a real browser: Debian's
 // chromium, headless, through the DevTools protocol.
 package page
 
@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net/http/httptest"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -41,6 +40,8 @@ type browser struct {
 	ctx      context.Context
 	mu       sync.Mutex
 	problems []string
+
+	expectsOutage bool
 }
 
 func newBrowser(t *testing.T) *browser {
@@ -65,7 +66,9 @@ func newBrowser(t *testing.T) *browser {
 		case *runtime.EventExceptionThrown:
 			b.problems = append(b.problems, fmt.Sprintf("%+v", e.ExceptionDetails))
 		case *log.EventEntryAdded: // for example, a policy violation or a missing file
-			b.problems = append(b.problems, e.Entry.Text+" "+e.Entry.URL)
+			if !b.expectsOutage || e.Entry.Source != log.EntrySourceNetwork {
+				b.problems = append(b.problems, e.Entry.Text+" "+e.Entry.URL)
+			}
 		case *page.EventJavascriptDialogOpening:
 			b.problems = append(b.problems, "a dialog: "+e.Message)
 		}
@@ -110,10 +113,12 @@ func (b *browser) await(condition string) {
 
 // node serves the exporter's page with samples that the test creates.
 type node struct {
-	*httptest.Server
+	*server
 	page *view.Page
 	snap atomic.Pointer[sampler.Snapshot]
 	n    int
+	// edit changes each sample before it is published. It may be nil.
+	edit func(*sampler.Snapshot)
 }
 
 func newNode(t *testing.T) *node {
@@ -125,8 +130,7 @@ func newNode(t *testing.T) *node {
 		Snapshot: s.snap.Load, MetricsPath: "/metrics", CgroupMount: "/sys/fs/cgroup", Node: "node-1", Log: slog.New(slog.DiscardHandler),
 	})
 	require.NoError(t, err)
-	s.Server = httptest.NewServer(s.page)
-	t.Cleanup(func() { stop(); s.Close() })
+	s.server = newServer(t, s.page, stop)
 	s.tick()
 	s.tick()
 	return s
@@ -153,6 +157,9 @@ func (s *node) tick() {
 		At: at, Window: time.Minute,
 		Containers: []sampler.Container{container(1, "cart-1", "app", 0.2, 1.2), container(2, "web-1", "app", 0.4, 0.6), off},
 		Probes:     []bpf.Status{{Probe: bpf.ProbeThrottle, Reason: "no BTF", Lost: "the durations"}},
+	}
+	if s.edit != nil {
+		s.edit(snap)
 	}
 	s.snap.Store(snap)
 	s.page.Observe(snap)
@@ -208,7 +215,12 @@ func TestPage(t *testing.T) {
 
 func TestPhoneAndDarkMode(t *testing.T) {
 	s := newNode(t)
-	newBrowser(t).assertReadable(s.URL+"/", s.URL+"/container?namespace=shop&pod=cart-1&container=app")
+	b := newBrowser(t)
+	b.assertReadable(s.URL + "/") // with a hostile name
+
+	s.edit = harmAService
+	s.tick()
+	b.assertReadable(s.URL+"/", s.URL+"/container?container=/system.slice/web.service")
 }
 
 // assertReadable checks pages in light and dark mode, with all <details> elements open. Nothing may

@@ -68,7 +68,7 @@ func TestTop(t *testing.T) {
 	term := top()
 	shows(term, "41 containers, 1 throttled, 1 harmed")
 	assert.Contains(t, term.Screen(), "\x1b[1;31mlatency +129ms\x1b[0m")
-	assert.Contains(t, term.Screen(), "960m  ci/build-1/make")
+	assert.Contains(t, term.Screen(), "960ms/s  ci/build-1/make")
 	echoes, err := term.Echoes()
 	require.NoError(t, err)
 	assert.False(t, echoes, "the terminal is in raw mode")

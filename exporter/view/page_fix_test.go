@@ -55,3 +55,21 @@ func TestAMeasuredFixComesBeforeTheLimit(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCommandFitsTheContainer(t *testing.T) {
+	for name, c := range map[string]struct {
+		row  Row
+		want string
+	}{
+		"a service":         {Row{Container: "/system.slice/web.service"}, "systemctl set-property web.service CPUQuota=40%"},
+		"a pod":             {Row{Namespace: "shop", Pod: "web-1", Container: "app"}, "kubectl gossip show -n shop pod/web-1"},
+		"an unknown cgroup": {Row{Container: "/my cgroup; reboot"}, ""},
+	} {
+		assert.Nil(t, chooseFix(&c.row), name)
+
+		c.row.SetTo = new(0.4)
+		got := chooseFix(&c.row)
+		assert.Contains(t, got.Text, "400m", name)
+		assert.Equal(t, c.want, got.Command, name)
+	}
+}
