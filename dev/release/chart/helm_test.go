@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -77,7 +78,16 @@ func (c cluster) addCRDs(directory string, files ...string) {
 	for _, file := range files {
 		c.kubectl("", "create", "-f", filepath.Join(directory, file))
 	}
-	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=1m")
+	c.awaitCRDs()
+}
+
+// awaitCRDs retries, because kubectl wait fails for a CRD that has no conditions yet.
+func (c cluster) awaitCRDs() {
+	c.t.Helper()
+	require.EventuallyWithT(c.t, func(t *assert.CollectT) {
+		_, err := c.Kubectl(c.t.Context(), nil, "wait", "crd", "--all", "--for=condition=Established")
+		assert.NoError(t, err)
+	}, 2*time.Minute, 100*time.Millisecond)
 }
 
 // must runs helm in the chart's namespace.
@@ -120,10 +130,9 @@ func objects(t *testing.T, text string) map[string]any {
 func TestLife(t *testing.T) {
 	t.Parallel()
 	c := start(t)
-	const crd = "crd/kernelwhispers.kernel-gossip.dev"
 
 	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", "--set=token.required=false")
-	c.kubectl("", "wait", crd, "--for=condition=Established", "--timeout=30s")
+	c.awaitCRDs()
 	c.kubectl("", "create", "namespace", "shop")
 	c.kubectl(`apiVersion: kernel-gossip.dev/v1alpha1
 kind: KernelWhisper

@@ -92,7 +92,7 @@ func TestPrometheusOperator(t *testing.T) {
 	assert.NotContains(t, notes, "--set monitoring.", "monitors would fail without their CRDs")
 
 	c.kubectl("", "apply", "--server-side", "-f", operatorCRDs(t))
-	c.kubectl("", "wait", "crd", "--all", "--for=condition=Established", "--timeout=30s")
+	c.awaitCRDs()
 	assert.Contains(t, upgrade("monitoring.enabled=false"), "--set monitoring.enabled=true\n")
 
 	notes = upgrade("")

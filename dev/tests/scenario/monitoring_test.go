@@ -88,7 +88,6 @@ func alertmanagerConfig(t T) string {
 			stack["receivers"] = append(stack["receivers"].([]any), r)
 		}
 	}
-	stack["inhibit_rules"] = append(stack["inhibit_rules"].([]any), ours["inhibit_rules"].([]any)...)
 	return string(must(yaml.Marshal(stack))(t))
 }
 
@@ -116,7 +115,7 @@ func TestHurried(t *testing.T) {
 		assert.NotContains(t, got, "[5m]", path)
 		assert.NotContains(t, got, `"300"`, path)
 		assert.NotRegexp(t, `(?m)^\s+for: [0-9]+[mh]`, got, path)
-		assert.Equal(t, strings.Count(got, "- alert:"), strings.Count(got, "for: 10s"), path)
+		assert.Equal(t, len(forClause.FindAll(b, -1)), strings.Count(got, "for: 10s"), path)
 	}
 	for path, want := range map[string][]string{
 		"../../../deploy/prometheus/scrape.yml": {"job_name: kernel-gossip-exporter\n    scrape_interval: 5s"},
