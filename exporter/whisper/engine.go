@@ -92,6 +92,8 @@ type reading struct {
 	activeUntil time.Time // the condition lasts at least until this time, whatever the share is
 	forceEvent  bool      // send an event whatever the share is; if the condition is over, the event is marked as resolved
 	resolveNow  bool      // the condition must end
+	// recoveryTime is how long a recovery must last, if that is longer than the rule's improvementDelay.
+	recoveryTime time.Duration
 }
 
 type container struct {
@@ -282,7 +284,7 @@ func (s *condition) updateActive(now, lastSampledAt time.Time, r *rule, result r
 	// If the container is absent, that time counts from its last sample.
 	trackSince(&s.recoveredSince, belowHalfThreshold && !forcedActive, lastSampledAt)
 	isRecovering := !s.recoveredSince.IsZero()
-	hasRecovered := isRecovering && now.Sub(s.recoveredSince) >= r.improvementDelay
+	hasRecovered := isRecovering && now.Sub(s.recoveredSince) >= max(r.improvementDelay, result.recoveryTime)
 	if result.resolveNow || hasRecovered {
 		s.active = false
 		s.transitionAt = now

@@ -2,6 +2,7 @@ package whisper
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -343,4 +344,30 @@ func TestPodLevelLimitHasOneEvent(t *testing.T) {
 	got := events[0].(event.CPUThrottle)
 	assert.Empty(t, got.ContainerName)
 	assert.Equal(t, &event.PodLimit{Busiest: "app", Victims: []string{"proxy"}}, got.PodLimit)
+}
+
+func TestPeriodicThrottlingStaysActive(t *testing.T) {
+	const cycle, lastRun = 120, 600
+
+	// everyCycle throttles a container in the first half of each cycle. After the last run, it has the given limit.
+	everyCycle := func(finalMilli int) func(int) []sampler.Container {
+		return func(second int) []sampler.Container {
+			switch {
+			case second >= lastRun+cycle/2:
+				return one(withLimit(0, finalMilli, whatif.TooShort))
+			case second%cycle >= cycle/2:
+				return one(withLimit(0, 50, whatif.TooShort))
+			}
+			return one(withLimit(360, 50, whatif.TooShort))
+		}
+	}
+
+	for finalMilli, want := range map[int][]string{
+		50:   {"1m10s resolved", "17m0s resolved"},
+		1100: {"1m10s resolved", "11m10s resolved"},
+	} {
+		sent, _ := observe(DefaultConfig(), 1200, everyCycle(finalMilli))
+		ends := slices.DeleteFunc(sent, func(e string) bool { return strings.HasSuffix(e, "active") })
+		assert.Equal(t, want, ends, "%dm", finalMilli)
+	}
 }

@@ -34,15 +34,10 @@ type Throttling struct {
 	OnlyAtStart      bool
 	ExceedsOwnBudget bool
 	CausedRestart    bool
-	Batch            bool
-	// RareRequests is true if requests explain the throttling, but are as rare as probes or scrapes.
-	RareRequests bool
-	// JustBegan is true until the exporter has measured long enough to say which work is throttled.
-	JustBegan bool
 
 	// Foreign is true if no exporter has judged the container, as with Pixie's reports. Harm is then unknown.
 	Foreign bool
-	// Last is the previous severity at the same limit, or empty. Its thresholds are lower, so that it does not flap.
+	// Last is the previous severity at the same limit, or empty. Once it is critical, a lower threshold keeps it from flapping.
 	Last v1alpha1.Severity
 }
 
@@ -55,26 +50,18 @@ const (
 	OnlyTheStart
 	AlmostNoTime
 	NearlyIdle
-	BatchWork
-	RareRequests
-	JustBegan
 )
 
-// Severity rates the throttling.
+// Severity rates the throttling. The share of throttled periods predicts harm badly, so it decides alone only if harm is unknown.
 func (t Throttling) Severity() v1alpha1.Severity {
 	isHarmed := IsHarm(t.Impact)
-	isExcused := t.Excuse() != NoExcuse
-	// Work that nobody waits for has the highest share of throttled periods, so that share decides alone only if harm is unknown.
-	mayBeCritical := isHarmed || (t.Foreign && !isExcused)
-
-	isExtreme := mayBeCritical && t.Percent >= t.factorOf(Critical)*limit.CriticalPercent
+	mayBeHarmed := t.Foreign && t.Excuse() == NoExcuse
 	exceedsBudgetAfterStart := t.ExceedsOwnBudget && !t.OnlyAtStart
-	isHeavyWithoutExcuse := !isExcused && t.isHeavy()
 
 	switch {
-	case t.CausedRestart || isExtreme:
+	case t.CausedRestart, (isHarmed || mayBeHarmed) && t.isExtreme():
 		return Critical
-	case isHarmed || exceedsBudgetAfterStart || isHeavyWithoutExcuse:
+	case isHarmed, exceedsBudgetAfterStart, mayBeHarmed && t.isHeavy():
 		return Warning
 	}
 	return Info
@@ -91,32 +78,20 @@ func (t Throttling) Excuse() Excuse {
 		return AlmostNoTime
 	case t.isNearlyIdle():
 		return NearlyIdle
-	case t.Foreign: // The other excuses need to know that there is no harm.
-		return NoExcuse
-	case t.Batch:
-		return BatchWork
-	case t.RareRequests:
-		return RareRequests
-	case t.JustBegan:
-		return JustBegan
 	}
 	return NoExcuse
 }
 
-// factorOf returns the factor for the thresholds of a severity.
-func (t Throttling) factorOf(s v1alpha1.Severity) float64 {
-	wasReached := MaxSeverity(t.Last, s) == t.Last
-	if wasReached && !t.Foreign {
-		return delay.ContinuingFactor
+func (t Throttling) isExtreme() bool {
+	if t.Last == Critical && !t.Foreign {
+		return t.Percent >= delay.ContinuingFactor*limit.CriticalPercent
 	}
-	return 1
+	return t.Percent >= limit.CriticalPercent
 }
 
 func (t Throttling) isHeavy() bool {
-	factor := t.factorOf(Warning)
-	isHidden := t.Percent >= factor*limit.NotablePercent && t.usageLooksHealthy()
-
-	return t.Percent >= factor*limit.WarningPercent || isHidden
+	isHidden := t.Percent >= limit.NotablePercent && t.usageLooksHealthy()
+	return t.Percent >= limit.WarningPercent || isHidden
 }
 
 // usedShare returns the usage as a share of the limit. It prefers UsedCores, which covers the same window as the
@@ -134,7 +109,7 @@ func (t Throttling) usedShare() (share float64, known bool) {
 // usageLooksHealthy reports whether the usage hides the throttling.
 func (t Throttling) usageLooksHealthy() bool {
 	share, known := t.usedShare()
-	return known && t.factorOf(Warning)*share < limit.HealthyUsagePercent/100.0
+	return known && share < limit.HealthyUsagePercent/100.0
 }
 
 func (t Throttling) costsAlmostNoTime() bool {
@@ -143,7 +118,7 @@ func (t Throttling) costsAlmostNoTime() bool {
 
 func (t Throttling) isNearlyIdle() bool {
 	if t.UsedCores != nil { // Without a known limit, ReportedPercent is then a share of one core.
-		return limit.NearlyIdle(*t.UsedCores, t.factorOf(Warning)*t.LimitCores)
+		return limit.NearlyIdle(*t.UsedCores, t.LimitCores)
 	}
 	return t.ReportedPercent != nil && limit.NearlyIdle(*t.ReportedPercent/100, 1)
 }
@@ -160,4 +135,9 @@ func MaxSeverity(a, b v1alpha1.Severity) v1alpha1.Severity {
 		return b
 	}
 	return a
+}
+
+// BecameUrgent reports whether a severity rose above info.
+func BecameUrgent(before, after v1alpha1.Severity) bool {
+	return before == Info && MaxSeverity(Info, after) != Info
 }

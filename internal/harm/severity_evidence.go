@@ -5,7 +5,6 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -13,8 +12,6 @@ import (
 // ThrottlingOfPod converts a pod's finding. The finding's own severity counts as the previous one.
 func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec) Throttling {
 	e := spec.Evidence
-	workload, _ := owner.ParseRef("", spec.Workload)
-
 	t := Throttling{
 		Impact:          impactOfLimit(e),
 		Percent:         ptr.Deref(e.ThrottlePercentage, 0),
@@ -22,9 +19,6 @@ func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec) Throttling {
 		UsedCores:       cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
 		LimitCores:      ptr.Deref(e.CPULimitCores, 0),
 		OnlyAtStart:     e.Starting,
-		Batch:           workload.IsBatch(),
-		RareRequests:    e.RareRequestDelaySeconds != nil,
-		JustBegan:       e.Prediction != nil && e.Prediction.Outcome == event.OutcomeTooShort,
 		Foreign:         spec.Source != v1alpha1.SourceEBPF,
 		Last:            spec.Severity,
 	}
@@ -53,10 +47,6 @@ func ThrottlingOfWorkload(e v1alpha1.WorkloadEvidence) Throttling {
 	return Throttling{
 		Impact:        OfWorkload(owner.Ref{}, v1alpha1.LimitTooLow, e, nil),
 		Percent:       ptr.Deref(cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage), 0),
-		UsedCores:     e.CPUUsageCores,
-		LimitCores:    cmp.Or(e.WorstPodLimitCores, ptr.Deref(e.CPULimitCores, 0)),
-		OnlyAtStart:   e.StartupOnly,
 		CausedRestart: TypeOf(e.AlertImpact) == v1alpha1.ImpactRestarts,
-		RareRequests:  e.RareRequestDelaySeconds != nil,
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -16,6 +15,10 @@ type workloadEvidence = v1alpha1.Evidence
 
 func measured(e workloadEvidence) Throttling {
 	return ThrottlingOfPod(v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Workload: "deployment/web", Evidence: e})
+}
+
+func fromPixie(e workloadEvidence) Throttling {
+	return ThrottlingOfPod(v1alpha1.KernelWhisperSpec{Source: "pixie", Evidence: e})
 }
 
 // throttledPod returns a minute at a limit of 100m.
@@ -46,12 +49,6 @@ func TestEachExcuseHasHarmedTwins(t *testing.T) {
 	reloader := throttledPod(60, 0.003, 2)
 	queueWork(&reloader)
 
-	scraped := throttledPod(60, 0.014, 2)
-	scraped.RareRequestDelaySeconds = new(1.4)
-
-	unexplained := throttledPod(60, 0.014, 2)
-	unexplained.Prediction = &v1alpha1.Prediction{Outcome: event.OutcomeTooShort}
-
 	for excuse, c := range map[Excuse]struct {
 		healthy workloadEvidence
 		twins   twins
@@ -70,22 +67,14 @@ func TestEachExcuseHasHarmedTwins(t *testing.T) {
 			"the usage is unknown":                func(e *workloadEvidence) { e.ActualCPUCores = nil },
 			"somebody waits for a quiet consumer": annotate,
 		}},
-		RareRequests: {scraped, twins{
-			"somebody waits for a webhook": annotate,
-			"other work is throttled":      func(e *workloadEvidence) { e.RareRequestDelaySeconds = nil },
-		}},
-		JustBegan: {unexplained, twins{
-			"requests are delayed at once": delayRequests,
-			"a minute has passed":          func(e *workloadEvidence) { e.Prediction = &v1alpha1.Prediction{Outcome: event.OutcomePredicted} },
-		}},
 	} {
-		assert.Equal(t, excuse, measured(c.healthy).Excuse())
-		assert.Equal(t, Info, measured(c.healthy).Severity(), "excuse %d", excuse)
+		assert.Equal(t, excuse, fromPixie(c.healthy).Excuse())
+		assert.Equal(t, Info, fromPixie(c.healthy).Severity(), "excuse %d", excuse)
 
 		for name, change := range c.twins {
 			twin := c.healthy
 			change(&twin)
-			assert.Equal(t, Warning, measured(twin).Severity(), name)
+			assert.Equal(t, Warning, fromPixie(twin).Severity(), name)
 		}
 	}
 }
@@ -104,7 +93,7 @@ func TestBelowTheThresholds(t *testing.T) {
 	}
 }
 
-func TestOnlyHarmIsCritical(t *testing.T) {
+func TestOnlyHarmIsAboveInfo(t *testing.T) {
 	saturate := func(e *workloadEvidence) { e.Saturated = true }
 	annotateQueue := func(e *workloadEvidence) {
 		queueWork(e)
@@ -118,10 +107,10 @@ func TestOnlyHarmIsCritical(t *testing.T) {
 		want     v1alpha1.Severity
 	}{
 		"a delayed server":        {v1alpha1.SourceEBPF, "deployment/web", delayRequests, Critical},
-		"a consumer":              {v1alpha1.SourceEBPF, "deployment/web", queueWork, Warning},
+		"a consumer":              {v1alpha1.SourceEBPF, "deployment/web", queueWork, Info},
 		"an annotated consumer":   {v1alpha1.SourceEBPF, "deployment/web", annotateQueue, Critical},
-		"an encoder":              {v1alpha1.SourceEBPF, "deployment/web", saturate, Warning},
-		"only the annotation":     {v1alpha1.SourceEBPF, "deployment/web", annotate, Warning},
+		"an encoder":              {v1alpha1.SourceEBPF, "deployment/web", saturate, Info},
+		"only the annotation":     {v1alpha1.SourceEBPF, "deployment/web", annotate, Info},
 		"a backup":                {v1alpha1.SourceEBPF, "cronjob/backup", saturate, Info},
 		"a Job that has clients":  {v1alpha1.SourceEBPF, "job/backup", delayRequests, Critical},
 		"Pixie can't show harm":   {"pixie", "deployment/web", saturate, Critical},
@@ -149,11 +138,7 @@ func TestNoiseAtAThresholdChangesTheSeverityOnce(t *testing.T) {
 		below, above, farBelow workloadEvidence
 		low, high              v1alpha1.Severity
 	}{
-		"25% of periods":   {throttledPod(20, 0.015, 5), throttledPod(26, 0.015, 5), throttledPod(15, 0.015, 5), Info, Warning},
-		"50% of periods":   {throttledPod(45, 0.09, 5), throttledPod(52, 0.09, 5), throttledPod(30, 0.09, 5), Info, Warning},
-		"80% of periods":   {harmed(72), harmed(82), harmed(50), Warning, Critical},
-		"10% of the limit": {throttledPod(60, 0.009, 5), throttledPod(60, 0.011, 5), throttledPod(60, 0.005, 5), Info, Warning},
-		"60% of the limit": {throttledPod(30, 0.065, 5), throttledPod(30, 0.055, 5), throttledPod(30, 0.09, 5), Info, Warning},
+		"80% of periods": {harmed(72), harmed(82), harmed(50), Warning, Critical},
 	} {
 		spec := v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF}
 		var got []v1alpha1.Severity
@@ -183,14 +168,14 @@ func TestTheUsageOfTheThrottlingsWindowDecides(t *testing.T) {
 			e := throttledPod(throttledPercent, c.usedCores, throttledSeconds)
 			e.ReportedPercent = &reportedPercent
 
-			assert.Equal(t, c.want, measured(e).Severity(), "%s, %g%% reported", name, reportedPercent)
+			assert.Equal(t, c.want, fromPixie(e).Severity(), "%s, %g%% reported", name, reportedPercent)
 		}
 	}
 }
 
 func TestOnlyAShareOfTheLimitShowsThatAContainerIsIdle(t *testing.T) {
-	assert.Equal(t, Info, Throttling{Percent: 90, ReportedPercent: new(4.0)}.Severity())
-	assert.Equal(t, Warning, Throttling{Percent: 90, ReportedPercent: new(4.0), UsedCores: new(0.04)}.Severity(), "the limit is unknown")
+	assert.Equal(t, Info, Throttling{Foreign: true, Percent: 70, ReportedPercent: new(4.0)}.Severity())
+	assert.Equal(t, Warning, Throttling{Foreign: true, Percent: 70, ReportedPercent: new(4.0), UsedCores: new(0.04)}.Severity(), "the limit is unknown")
 }
 
 func TestOtherCausesAreNoHarmByTheLimit(t *testing.T) {

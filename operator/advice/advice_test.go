@@ -59,7 +59,7 @@ func TestTheTalksExample(t *testing.T) {
 	assert.Empty(t, find(a, IncreaseCPULimits).SuggestedValue, "no value is recommended without a known limit or usage")
 }
 
-func TestOnlyForeignReportsAreCriticalWithoutHarm(t *testing.T) {
+func TestOnlyForeignReportsAreAboveInfoWithoutHarm(t *testing.T) {
 	for name, c := range map[string]struct {
 		source       event.Source
 		fromOwnRules bool
@@ -67,8 +67,8 @@ func TestOnlyForeignReportsAreCriticalWithoutHarm(t *testing.T) {
 	}{
 		"Pixie":           {event.SourcePixie, false, Critical},
 		"a foreign alert": {event.SourceAlertmanager, false, Critical},
-		"our own alert":   {event.SourceAlertmanager, true, Warning},
-		"the exporter":    {event.SourceEBPF, false, Warning},
+		"our own alert":   {event.SourceAlertmanager, true, Info},
+		"the exporter":    {event.SourceEBPF, false, Info},
 	} {
 		s := cpu(event.CPU{ThrottlePercentage: 92.3, ReportedCPUUsage: new(0.48)})
 		s.Source = c.source

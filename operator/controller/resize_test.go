@@ -126,7 +126,7 @@ func TestOnlyTheOptInDecidesWhoIsResized(t *testing.T) {
 		"a Job":                 {"Job", func(*event.CPU) {}, false, harm.Info},
 		"a nearly idle sidecar": {"Deployment", func(c *event.CPU) { c.ActualCPUUsage = new(0.01) }, false, harm.Info},
 		"rare requests":         {"Deployment", func(c *event.CPU) { c.RareRequestDelaySeconds = new(1.1) }, false, harm.Info},
-		"a consumer":            {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, false, harm.Warning},
+		"a consumer":            {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, false, harm.Info},
 		"an annotated consumer": {"Deployment", func(c *event.CPU) { c.QueueSeconds = new(0.7) }, true, harm.Critical},
 	} {
 		for _, optsIn := range []bool{true, false} {

@@ -165,7 +165,7 @@ func mergeEvidence(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool) {
 	}
 
 	recordLimitChange(w, f)
-	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) && !resumesAfterPause(w, s, f) {
+	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) {
 		setEvidence(w, s, f)
 	}
 	if s.Recorded != nil {
@@ -413,15 +413,15 @@ func SetGeneration(o client.Object, now time.Time) {
 	}
 }
 
-// News reports whether a finding changed in a way that users would act on. For throttling, only the
-// phase and the recommended limit count, because the throttled share, the severity and the insights
-// change all the time.
+// News reports whether a finding changed in a way that users would act on. For throttling, only the phase, the
+// recommended limit and the beginning of harm count, because the throttled share and the insights change all the time.
 func News(before, after *v1alpha1.KernelWhisper) bool {
 	if before == nil || before.Status.Phase != after.Status.Phase {
 		return true
 	}
 	if after.Spec.SignalType == v1alpha1.SignalType(event.TypeCPUThrottle) {
-		return before.Status.Columns.SetTo != after.Status.Columns.SetTo && after.Status.Columns.SetTo != ""
+		hasNewLimit := before.Status.Columns.SetTo != after.Status.Columns.SetTo && after.Status.Columns.SetTo != ""
+		return hasNewLimit || harm.BecameUrgent(before.Spec.Severity, after.Spec.Severity)
 	}
 
 	was := before.Spec.Evidence.CPUWait

@@ -129,7 +129,6 @@ func parseLimitEvidence(text string) (map[string]v1alpha1.WorkloadEvidence, erro
 
 // parseValues parses the values of one container, such as "recommended=1.1".
 func parseValues(assignments []string) (e v1alpha1.WorkloadEvidence, _ error) {
-	var reportedPercent *float64
 	for _, assignment := range assignments {
 		name, number, ok := strings.Cut(assignment, "=")
 		value, err := workload.Decimal(number)
@@ -143,15 +142,6 @@ func parseValues(assignments []string) (e v1alpha1.WorkloadEvidence, _ error) {
 		if err := setValue(&e, name, *value); err != nil {
 			return e, fmt.Errorf("%w, got %.80q", err, assignment)
 		}
-		if name == "reported" {
-			reportedPercent = new(100 * *value)
-		}
-	}
-
-	if reportedPercent != nil { // The evidence has no field for this share of the limit, but the severity depends on it.
-		throttling := harm.ThrottlingOfWorkload(e)
-		throttling.ReportedPercent = reportedPercent
-		e.ReplicaSeverity = throttling.Severity()
 	}
 
 	// After a change of the limit, an alert can still have the recommendation that the change followed.

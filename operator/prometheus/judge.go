@@ -75,7 +75,7 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	}
 
 	stillWarning := stillTooLow && !last.Evidence.StartupOnly
-	m.StartupOnly = m.slowsOnlyStartup(m.WorkloadEvidence, current, stillWarning)
+	m.StartupOnly = m.slowsOnlyStartup(current, stillWarning)
 	knownToFitAfterStartup := m.StartupOnly && m.RunningCPULimitCores != nil
 	v.found = v1alpha1.LimitTooLow
 	if demandUnknown && !knownToFitAfterStartup {
@@ -86,11 +86,11 @@ func (m *measurements) judge(last *v1alpha1.Observation) reading {
 	return v
 }
 
-// slowsOnlyStartup reports whether a limit that is too low is enough after the startup, given the needs of the
-// workload or of one replica. If the last report said otherwise (stillWarning), a lower threshold applies.
-func (m *measurements) slowsOnlyStartup(needs v1alpha1.WorkloadEvidence, current float64, stillWarning bool) bool {
-	startupNeedsMore := needs.StartupCPULimitCores != nil
-	tooLowAfterStartup := limit.TooLow(current, value(needs.RunningCPULimitCores), stillWarning)
+// slowsOnlyStartup reports whether a limit that is too low is enough after the startup. If the
+// last report said otherwise (stillWarning), a lower threshold applies.
+func (m *measurements) slowsOnlyStartup(current float64, stillWarning bool) bool {
+	startupNeedsMore := m.StartupCPULimitCores != nil
+	tooLowAfterStartup := limit.TooLow(current, value(m.RunningCPULimitCores), stillWarning)
 	// A replica that ends or restarts during its startup is slowed for its whole run.
 	slowsShortRuns := covers(m.costlyShortRunCores, current)
 

@@ -118,13 +118,22 @@ func TestARestartByTheLimitIsCriticalForPodAndWorkload(t *testing.T) {
 	}
 }
 
-func TestASteadyLoadKeepsItsSeverity(t *testing.T) {
+func TestOnlyHarmRaisesTheSeverity(t *testing.T) {
 	b := clusterWithReplicas(t, 1)
-	for _, percent := range []float64{26, 24, 20, 25, 22} {
+	for _, percent := range []float64{26, 90, 20, 55} {
 		pod := b.send(throttledReplica(0, percent, 0.075))
-		assert.Equal(t, harm.Warning, pod.Spec.Severity, percent)
-		assert.Equal(t, harm.Warning, b.reconcileWorkloadOf(pod).Spec.Severity, percent)
+		assert.Equal(t, harm.Info, pod.Spec.Severity, percent)
+		assert.Equal(t, harm.Info, b.reconcileWorkloadOf(pod).Spec.Severity, percent)
 	}
+
+	calm := b.send(throttledReplica(0, 55, 0.075))
+	lossy := throttledReplica(0, 55, 0.075)
+	lossy.CPU.DroppedDatagramsPerSecond = 150
+	pod := b.send(lossy)
+
+	assert.Equal(t, harm.Warning, pod.Spec.Severity)
+	assert.Equal(t, harm.Warning, b.reconcileWorkloadOf(pod).Spec.Severity)
+	assert.True(t, finding.News(calm, pod), "harm gets a Warning Event")
 }
 
 func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
@@ -160,10 +169,9 @@ func TestSeverityOfAnAlert(t *testing.T) {
 		replicas int
 		want     v1alpha1.Severity
 	}{
-		"the only pod explains the alert":      {"KernelGossipCPULimitLow", new(85.0), 1, harm.Info},
-		"a standby excuses no other replica":   {"KernelGossipCPULimitLow", new(85.0), 2, harm.Warning},
-		"mild throttling":                      {"KernelGossipCPULimitLow", new(10.0), 2, harm.Info},
-		"a warning about harm lost its values": {"KernelGossipCPULimitHarmful", nil, 2, harm.Warning},
+		"heavy throttling without harm":             {"KernelGossipCPULimitLow", new(85.0), 2, harm.Info},
+		"a warning that the only pod does not show": {"KernelGossipCPULimitHarmful", new(85.0), 1, harm.Warning},
+		"a warning about harm lost its values":      {"KernelGossipCPULimitHarmful", nil, 2, harm.Warning},
 	} {
 		b := clusterWithReplicas(t, c.replicas)
 		alert := needing(t, nil)

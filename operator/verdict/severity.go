@@ -2,17 +2,14 @@ package verdict
 
 import (
 	"cmp"
-	"slices"
-
-	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// lowLimitAlert is the only alert about a low limit that shows no harm.
-const lowLimitAlert = "KernelGossipCPULimitLow"
+// harmAlert is the alert about a CPU limit that does harm.
+const harmAlert = "KernelGossipCPULimitHarmful"
 
 // decideSeverity returns the highest severity that any source shows for any replica. The verdict must have its impact.
 func (s state) decideSeverity(v Verdict) v1alpha1.Severity {
@@ -21,56 +18,42 @@ func (s state) decideSeverity(v Verdict) v1alpha1.Severity {
 	}
 
 	// Only the workload knows its budget, and the harm of the last day.
-	basis := v.Observations[0].Evidence
-	highest := harm.Throttling{Impact: v.Impact, ExceedsOwnBudget: HasOwnBudget(basis), OnlyAtStart: basis.StartupOnly}.Severity()
-	if s.Workload.IsBatch() && !harm.IsHarm(v.Impact) { // Not every source knows the workload's kind.
-		return highest
+	basis := v.Observations[0]
+	whole := harm.Throttling{Impact: v.Impact, ExceedsOwnBudget: HasOwnBudget(basis.Evidence), OnlyAtStart: basis.Evidence.StartupOnly}
+	if s.pastHarm != nil {
+		whole.Impact = harm.Worst(whole.Impact, s.pastHarm.Impact)
+	}
+	highest := whole.Severity()
+
+	for _, o := range v.Observations {
+		isTrusted := o.Unverified == basis.Unverified
+		alertFires := o.Alert == harmAlert && o.EndsAt == nil && s.outcomeOf(o) == Reported
+		if isTrusted && alertFires { // An alert outlasts its harm, and can lose its values.
+			highest = harm.MaxSeverity(highest, harm.Warning)
+		}
+		if isTrusted && o.Finding != v1alpha1.LimitTooHigh && s.isCurrent(o) {
+			highest = harm.MaxSeverity(highest, severityIn(o))
+		}
 	}
 
-	for _, o := range s.selectRated(v.Observations) {
-		highest = harm.MaxSeverity(highest, severityIn(o))
+	return harm.MaxSeverity(highest, s.rateRunningPods())
+}
+
+// rateRunningPods includes the pods that are starting, which the observation from pods can omit.
+func (s state) rateRunningPods() (highest v1alpha1.Severity) {
+	for _, r := range s.Replicas {
+		for _, o := range r.Evidence {
+			if !r.Ended {
+				highest = harm.MaxSeverity(highest, severityIn(o))
+			}
+		}
 	}
 	return highest
 }
 
-// selectRated returns the observations that determine the severity. The best observation is the first.
-func (s state) selectRated(observed []v1alpha1.Observation) []v1alpha1.Observation {
-	basis := observed[0]
-	rated := []v1alpha1.Observation{basis}
-	for _, o := range observed[1:] {
-		if o.Unverified == basis.Unverified && o.Finding != v1alpha1.LimitTooHigh && s.isCurrent(o) {
-			rated = append(rated, o)
-		}
-	}
-
-	// An alert has the same throttling as a measurement, but lacks the evidence that can excuse it.
-	if slices.ContainsFunc(rated, s.measuresAllReplicas) {
-		rated = slices.DeleteFunc(rated, func(o v1alpha1.Observation) bool { return o.Source == v1alpha1.ObservedByAlert })
-	}
-
-	for _, r := range s.Replicas { // The observation from pods can omit pods that are starting.
-		if !r.Ended {
-			rated = append(rated, r.Evidence...)
-		}
-	}
-
-	return rated
-}
-
-func (s state) measuresAllReplicas(o v1alpha1.Observation) bool {
-	allPodsReport := o.Source == v1alpha1.ObservedByPods && ptr.Deref(o.Evidence.AffectedReplicas, 0) >= s.CountRunning()
-	return allPodsReport || o.Source == v1alpha1.ObservedByPrometheus
-}
-
 // severityIn returns the highest severity of the replicas in an observation. Not every source rates its replicas.
 func severityIn(o v1alpha1.Observation) v1alpha1.Severity {
-	rated := cmp.Or(o.Evidence.ReplicaSeverity, harm.ThrottlingOfWorkload(o.Evidence).Severity())
-
-	isAboutHarm := o.Source == v1alpha1.ObservedByAlert && o.Alert != lowLimitAlert
-	if isAboutHarm && o.Evidence.ThrottlePercentage == nil { // The alert has lost its values.
-		return harm.MaxSeverity(rated, harm.Warning)
-	}
-	return rated
+	return cmp.Or(o.Evidence.ReplicaSeverity, harm.ThrottlingOfWorkload(o.Evidence).Severity())
 }
 
 // HasOwnBudget reports whether the user has chosen a budget for the workload.

@@ -178,7 +178,7 @@ func TestUnknownDemand(t *testing.T) {
 		ThrottlePercentage: new(97.0), CPULimitCores: new(0.2), NextCPULimitCores: new(0.4), RecommendedIsStep: true,
 	})
 	w, _ := Merge(nil, Template{}, r, noon())
-	assert.Equal(t, v1alpha1.Severity("warning"), w.Spec.Severity)
+	assert.Equal(t, v1alpha1.Severity("info"), w.Spec.Severity)
 	assert.Equal(t, "raise_and_remeasure", w.Status.Recommendations[0].Action)
 	assert.Equal(t, "400m", w.Status.Recommendations[0].SuggestedValue)
 	assert.NotContains(t, w.Status.Recommendations[0].Reason, "enough")
