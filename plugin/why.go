@@ -120,6 +120,10 @@ func wasHarmedIn(w *source.Workload, span why.Span) bool {
 	const detectionTime = 2 * time.Minute
 
 	return slices.ContainsFunc(w.Problems, func(p summary.Problem) bool {
+		if p.Type == summary.Throttling {
+			p.Impact = cmp.Or(w.PastHarm(), p.Impact)
+		}
+
 		beganLater := p.Since != nil && p.Since.After(span.End.Add(detectionTime))
 		endedEarlier := harm.IsPast(p.Impact) && p.Impact.LastSeen.Time.Before(span.Start)
 

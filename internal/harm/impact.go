@@ -93,9 +93,10 @@ func ofRequests(workload owner.Ref, e v1alpha1.WorkloadEvidence, last *v1alpha1.
 	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
 }
 
-// WithRareRequests adds the delay of rare requests to an impact without harm. Both arguments may be nil.
+// WithRareRequests adds the delay of rare requests to an impact without harm, or to queued work. Both arguments may be nil.
 func WithRareRequests(i *v1alpha1.Impact, seconds *float64) *v1alpha1.Impact {
-	if TypeOf(i) != v1alpha1.ImpactNoMeasuredHarm || seconds == nil {
+	canHaveDelay := TypeOf(i) == v1alpha1.ImpactNoMeasuredHarm || TypeOf(i) == v1alpha1.ImpactQueuedWork
+	if !canHaveDelay || seconds == nil {
 		return i
 	}
 
@@ -105,7 +106,15 @@ func WithRareRequests(i *v1alpha1.Impact, seconds *float64) *v1alpha1.Impact {
 }
 
 // HasRareRequests reports whether an impact is the delay of rare requests. i may be nil.
-func HasRareRequests(i *v1alpha1.Impact) bool { return i != nil && i.RareRequestDelaySeconds > 0 }
+func HasRareRequests(i *v1alpha1.Impact) bool { return rankedRareDelay(i) > 0 }
+
+// rankedRareDelay returns 0 for queued work, whose size is the queue time. i may be nil.
+func rankedRareDelay(i *v1alpha1.Impact) float64 {
+	if TypeOf(i) != v1alpha1.ImpactNoMeasuredHarm {
+		return 0
+	}
+	return i.RareRequestDelaySeconds
+}
 
 // WithQueue returns the impact of throttling with a queue time or saturation. The sources report either only
 // while work keeps queuing.
@@ -123,6 +132,7 @@ func WithQueue(i *v1alpha1.Impact, q delay.Queue) *v1alpha1.Impact {
 	switch {
 	case i.Type == v1alpha1.ImpactNoMeasuredHarm:
 		queued.Type = v1alpha1.ImpactQueuedWork
+		queued.RareRequestDelaySeconds = i.RareRequestDelaySeconds
 		if i.DelaySeconds >= delay.MinStatedSeconds && !i.LowerBound {
 			queued.DelaySeconds = i.DelaySeconds
 		}
@@ -330,7 +340,7 @@ func CompareSize(a, b *v1alpha1.Impact) int {
 		byType,
 		trueFirst(IsHarm(a), IsHarm(b)),
 		cmp.Compare(b.Count, a.Count),
-		cmp.Compare(b.RareRequestDelaySeconds, a.RareRequestDelaySeconds),
+		cmp.Compare(rankedRareDelay(b), rankedRareDelay(a)),
 		cmp.Compare(rankedDelay(b), rankedDelay(a)),
 		cmp.Compare(b.DroppedDatagramsPerSecond, a.DroppedDatagramsPerSecond),
 		cmp.Compare(queueSeconds(b), queueSeconds(a)),
@@ -370,6 +380,21 @@ func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
 	return a
 }
 
+// IsCurrentCost reports whether an impact shows what work loses now, harmful or not. i may be nil.
+func IsCurrentCost(i *v1alpha1.Impact) bool { return !IsPast(i) && (Matters(i) || HasRareRequests(i)) }
+
+// Precedes reports whether a container's row shows a instead of b. A current cost precedes a past impact of any size.
+// Both impacts may be nil.
+func Precedes(a, b *v1alpha1.Impact) bool {
+	switch {
+	case IsCurrentCost(a) && IsPast(b):
+		return true
+	case IsCurrentCost(b) && IsPast(a):
+		return false
+	}
+	return Compare(a, b) < 0
+}
+
 // HaveSameKind reports whether two impacts differ at most in their values. Both may be nil.
 func HaveSameKind(a, b *v1alpha1.Impact) bool {
 	return TypeOf(a) == TypeOf(b) && IsSensitive(a) == IsSensitive(b)
@@ -391,6 +416,7 @@ func HasChanged(before, after *v1alpha1.Impact) bool {
 	}
 
 	return differs(rankedDelay(before), rankedDelay(after)) ||
+		differs(before.RareRequestDelaySeconds, after.RareRequestDelaySeconds) ||
 		differs(queueSeconds(before), queueSeconds(after)) ||
 		differs(before.DroppedDatagramsPerSecond, after.DroppedDatagramsPerSecond)
 }

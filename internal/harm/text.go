@@ -42,6 +42,7 @@ func Column(i *v1alpha1.Impact) string {
 	}
 	if i.Type == v1alpha1.ImpactQueuedWork { // The queue is the reason for the row.
 		short.DelaySeconds = 0
+		short.RareRequestDelaySeconds = 0
 	}
 	if cell := Cell(&short); len(cell) <= maxBytes {
 		return cell
@@ -88,10 +89,13 @@ func formatQueue(i *v1alpha1.Impact) string {
 		queue = delay.SaturatedCell
 	}
 
-	if i.DelaySeconds == 0 {
-		return queue
+	switch {
+	case i.DelaySeconds > 0:
+		return "latency " + formatAdded(i.DelaySeconds) + ", " + queue
+	case i.RareRequestDelaySeconds >= delay.MinStatedSeconds:
+		return formatRareDelay(i.RareRequestDelaySeconds) + ", " + queue
 	}
-	return "latency " + formatAdded(i.DelaySeconds) + ", " + queue
+	return queue
 }
 
 // formatDelay leads with the measured delay. The queue time only follows it, because that estimate can be background
@@ -157,6 +161,8 @@ func describeWithTime(i *v1alpha1.Impact) string {
 	switch text := describeSize(i); {
 	case TypeOf(i) == v1alpha1.ImpactQueuedWork && i.DelaySeconds > 0:
 		return describeDelay(i) + ". " + delay.DescribeQueue(queueOf(i), when)
+	case TypeOf(i) == v1alpha1.ImpactQueuedWork && i.RareRequestDelaySeconds >= delay.MinStatedSeconds:
+		return describeRareDelay(i, i.RareRequestDelaySeconds) + ". " + delay.DescribeQueue(queueOf(i), when)
 	case TypeOf(i) == v1alpha1.ImpactQueuedWork:
 		return delay.DescribeQueue(queueOf(i), when)
 	case text == "":
@@ -170,7 +176,7 @@ func describeWithTime(i *v1alpha1.Impact) string {
 
 func hasQueue(i *v1alpha1.Impact) bool { return IsSaturated(i) || queueSeconds(i) > 0 }
 
-// DescribePeak returns a sentence about past harm that was worse than the harm that continues.
+// DescribePeak returns a sentence about past harm that was worse than the current impact.
 func DescribePeak(i *v1alpha1.Impact) string {
 	return "The worst of the last day was " + formatSize(i) + " " + formatTime(i)
 }
@@ -204,7 +210,7 @@ func describeSize(i *v1alpha1.Impact) string {
 func describeWithoutHarm(i *v1alpha1.Impact) string {
 	switch {
 	case HasRareRequests(i):
-		return "The CPU limit delays rare requests by about " + FormatSeconds(i.RareRequestDelaySeconds) + ". They may be probes or scrapes"
+		return describeRareDelay(i, i.RareRequestDelaySeconds) + ". They may be probes or scrapes"
 	case i.DelaySeconds > delay.HarmfulSeconds:
 		return describeDelay(i) + ", which is too little or too brief for an alert"
 	case i.DelaySeconds >= delay.MinStatedSeconds:
@@ -221,14 +227,10 @@ func describeDelay(i *v1alpha1.Impact) string {
 		requests = "most affected 1% of requests"
 	}
 
-	verb := "delays"
-	if IsPast(i) {
-		verb = "delayed"
-	}
 	if IsAwaitedRareDelay(i) {
-		return "The CPU limit " + verb + " rare requests by about " + amount
+		return describeRareDelay(i, i.DelaySeconds)
 	}
-	text := "The CPU limit " + verb + " the " + requests + " by " + amount
+	text := limitDelays(i) + " the " + requests + " by " + amount
 
 	switch {
 	case !hasQueue(i):
@@ -237,6 +239,18 @@ func describeDelay(i *v1alpha1.Impact) string {
 		return "The " + requests + " lost " + amount
 	}
 	return text + " in the server. " + delay.PoolCaveat
+}
+
+func describeRareDelay(i *v1alpha1.Impact, seconds float64) string {
+	return limitDelays(i) + " rare requests by about " + FormatSeconds(seconds)
+}
+
+// limitDelays begins a sentence in the tense of an impact.
+func limitDelays(i *v1alpha1.Impact) string {
+	if IsPast(i) {
+		return "The CPU limit delayed"
+	}
+	return "The CPU limit delays"
 }
 
 // FormatSeconds formats a latency, such as "0.4 ms", "195 ms" or "1.5 s".

@@ -237,3 +237,43 @@ func TestExitWhileThrottledEndsTheAdviceToLowerTheLimit(t *testing.T) {
 		assert.Equal(t, c.want, b.sendWorkload(calmWeek).Status.Phase, name)
 	}
 }
+
+func TestACurrentCostPrecedesThePast(t *testing.T) {
+	queue := func(c *event.CPU) { c.QueueSeconds = new(2.0) }
+	rare := func(c *event.CPU) { c.RareRequestDelaySeconds = new(0.9) }
+	drop := func(c *event.CPU) { c.DroppedDatagramsPerSecond = 150 }
+	both := func(c *event.CPU) {
+		queue(c)
+		rare(c)
+	}
+
+	for row, c := range map[string]struct {
+		past, current func(*event.CPU)
+		severity      v1alpha1.Severity
+		peak          string
+	}{
+		"rare requests +900ms":                               {queue, rare, harm.Info, "queued ~2s (past)"},
+		"rare requests +900ms; drops 150 datagrams/s (past)": {drop, rare, harm.Warning, "drops 150 datagrams/s (past)"},
+		"queued ~2s; drops 150 datagrams/s (past)":           {drop, queue, harm.Warning, "drops 150 datagrams/s (past)"},
+		"rare requests +900ms, queued ~2s":                   {queue, both, harm.Info, ""},
+		"drops 150 datagrams/s (past)":                       {drop, func(*event.CPU) {}, harm.Warning, ""},
+	} {
+		b := clusterWithReplicas(t, 1)
+		first := throttledReplica(0, 70, 0.07)
+		c.past(first.CPU)
+		pod := b.send(first)
+		b.reconcileWorkloadOf(pod)
+
+		// Unlike an API server, the fake client keeps the fields that a later apply omits.
+		require.NoError(t, b.cluster.client.Delete(t.Context(), pod))
+		second := throttledReplica(0, 70, 0.07)
+		c.current(second.CPU)
+		pod = b.send(second)
+		w := b.reconcileWorkloadOf(pod)
+
+		answer := summary.All([]*v1alpha1.KernelWhisper{pod}, []*v1alpha1.WorkloadWhisper{w})[0]
+		assert.Equal(t, row, answer.Columns().Impact)
+		assert.Equal(t, c.peak, harm.Cell(answer.Peak), row)
+		assert.Equal(t, c.severity, w.Spec.Severity, row)
+	}
+}

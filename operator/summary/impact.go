@@ -44,7 +44,7 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact, pod *v1alpha1.KernelW
 		repeatsQueue := workloadQueues && !harm.IsHarm(impactOf(k))
 		repeatsRareDelay := workloadHasRareDelay && harm.HasRareRequests(impactOf(k))
 		counts := s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue && !repeatsRareDelay
-		if counts && harm.Compare(impactOf(k), worst) < 0 {
+		if counts && harm.Precedes(impactOf(k), worst) {
 			worst = impactOf(k)
 			pod = k
 		}
@@ -57,7 +57,8 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact, pod *v1alpha1.KernelW
 // throttling beside that harm must then be from the pod's finding too.
 func (s *Summary) takeRowOfHarmedPod() {
 	worst, pod := s.impactOfLimit()
-	if pod == nil || !harm.Matters(worst) || pod.Spec.ContainerName != s.Container {
+	decidesRow := harm.Matters(worst) || (s.PeakReplica != nil && harm.IsCurrentCost(worst))
+	if pod == nil || !decidesRow || pod.Spec.ContainerName != s.Container {
 		return
 	}
 
@@ -171,8 +172,24 @@ func (r Rank) NeedsAttention() bool { return r.tier != unharmed }
 // worstRank returns the zero Rank, which is unharmed, if the list is empty.
 func worstRank(all []Rank) Rank { return slices.MinFunc(append(all, Rank{}), Rank.Compare) }
 
-// rank returns the rank of the most harmful problem.
+// PastHarm returns the harm of the last day if the impact is a current cost that is no harm. Otherwise, it returns nil.
+func (s *Summary) PastHarm() *v1alpha1.Impact {
+	if harm.IsHarm(s.Peak) && !harm.IsHarm(s.Impact) {
+		return s.Peak
+	}
+	return nil
+}
+
+// rank returns the position of the summary's row.
 func (s *Summary) rank() Rank {
+	if past := s.PastHarm(); past != nil {
+		return rankOf(past, s.Unverified)
+	}
+	return s.rankProblems()
+}
+
+// rankProblems returns the rank of the most harmful problem.
+func (s *Summary) rankProblems() Rank {
 	var all []Rank
 	for _, p := range s.Problems {
 		// An application that crashes by itself must not hide the harm that a new limit would end.

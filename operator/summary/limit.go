@@ -132,7 +132,7 @@ func (s *Summary) takePeak(w *v1alpha1.WorkloadWhisper) {
 	}
 
 	worst := harm.WorstPeak(harm.CountingPeaks(w.Status.Peaks, w.Status.LimitCores))
-	if harm.Continues(w.Status.Impact) || harm.IsSaturated(w.Status.Impact) {
+	if harm.IsCurrentCost(w.Status.Impact) {
 		s.takeWorsePeak(worst, w.Status.Impact)
 	}
 }

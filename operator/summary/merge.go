@@ -68,7 +68,7 @@ func Of(w *Workload) (all []*Summary) {
 		s.takeQuotaUse()
 		s.listProblems()
 		s.takeOtherHarm(w.Whispers)
-		s.Impact = s.rank().Impact
+		s.Impact = s.rankProblems().Impact
 	}
 	slices.SortFunc(all, Compare)
 	return all

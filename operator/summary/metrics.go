@@ -30,7 +30,8 @@ func (s *Summary) TakeMetrics(e v1alpha1.WorkloadEvidence, j Judgment) {
 		return
 	}
 
-	worst := harm.Worst(harm.OfWorkload(owner.Ref{}, j.Finding, e, nil), e.PastImpact)
+	current := harm.OfWorkload(owner.Ref{}, j.Finding, e, nil)
+	worst := harm.Worst(current, e.PastImpact)
 	isHarmed := harm.Matters(worst) && !j.BudgetOff
 	// Only the operator knows whether a new limit has been tested under the load that did harm.
 	hasResult := s.resolved && len(s.Changes) > 0 && event.SameLimit(ptr.Deref(s.LimitCores, 0), ptr.Deref(e.CPULimitCores, 0))
@@ -42,23 +43,37 @@ func (s *Summary) TakeMetrics(e v1alpha1.WorkloadEvidence, j Judgment) {
 	s.judgment = j
 	s.resolved = hasResult && !isHarmed && !j.isTooLow() && !j.BudgetOff
 	if isHarmed || (harm.HasRareRequests(worst) && j.isTooLow()) {
-		s.addHarm(worst)
+		s.addHarm(current, e.PastImpact)
 	}
 }
 
-// addHarm adds harm by the CPU limit, unless a finding already shows such harm.
-func (s *Summary) addHarm(found *v1alpha1.Impact) {
+// addHarm adds harm by the CPU limit, unless a finding already shows harm that continues. past may be nil.
+func (s *Summary) addHarm(current, past *v1alpha1.Impact) {
 	if s.Problem(Throttling) == nil {
 		p := Problem{Type: Throttling, ByLimit: true}
 		p.Description = s.describeThrottling(p)
 		s.Problems = append(s.Problems, p)
 	}
-	if p := s.Problem(Throttling); !harm.IsHarm(p.Impact) {
-		p.Impact = harm.Worst(p.Impact, found)
+
+	p := s.Problem(Throttling)
+	if harm.IsPast(p.Impact) && harm.IsHarm(p.Impact) { // The finding also has the other values of that time.
+		past = p.Impact
+	}
+	for _, found := range []*v1alpha1.Impact{past, current} {
+		if !harm.Continues(p.Impact) && harm.Precedes(found, p.Impact) {
+			p.Impact = found
+		}
+	}
+
+	if harm.IsCurrentCost(p.Impact) {
+		s.takeWorsePeak(s.PeakReplica, p.Impact)
+		if s.Peak == nil && past != nil && harm.IsClearlyWorse(past, p.Impact) {
+			s.Peak = past
+		}
 	}
 
 	slices.SortStableFunc(s.Problems, func(a, b Problem) int { return cmp.Compare(a.urgencyOrder(), b.urgencyOrder()) })
-	s.Impact = s.rank().Impact
+	s.Impact = s.rankProblems().Impact
 }
 
 // metricsHeadline puts the judgment about a limit without a finding into words.

@@ -195,6 +195,9 @@ func (s *Summary) Columns() v1alpha1.Columns {
 	c := v1alpha1.Columns{SetTo: s.SetTo}
 	harm.AddColumns(&c, s.Impact, row.CPUUsageCores)
 	c.Impact = harm.Cell(s.Impact) // Only the CRDs limit the length.
+	if past := s.PastHarm(); past != nil {
+		c.Impact += "; " + harm.Cell(past)
+	}
 	if row.ThrottlePercentage != nil {
 		c.Throttled = Percent(*row.ThrottlePercentage)
 	}

@@ -30,13 +30,13 @@ func (s state) impactWithoutEvidence(basis v1alpha1.Observation) *v1alpha1.Impac
 	return harm.OfWorkload(s.Workload, basis.Finding, v1alpha1.WorkloadEvidence{}, nil)
 }
 
-// chooseReplica returns the current replica as the worst replica. If that replica is not harmed, it returns the
+// chooseReplica returns the current replica as the worst replica. If that replica shows no cost, it returns the
 // worst harm of the last day instead, and the current replica beside it. The results may be nil.
 func (s state) chooseReplica(v Verdict, current *v1alpha1.Replica) (worst, beside *v1alpha1.Replica) {
 	switch past := s.pastHarm; {
 	case v.Outcome != Reported, past == nil, v.Observations[0].Finding == v1alpha1.LimitTooHigh:
 		return current, nil
-	case current != nil && harm.Compare(current.Impact, past.Impact) < 0:
+	case current != nil && harm.IsAffected(*current) && harm.Precedes(current.Impact, past.Impact):
 		return current, nil
 	case current != nil && mayHideDelay(*current, *past):
 		return new(harm.PeakSilentSince(*past, harm.PeakTime(*past))), current
@@ -57,13 +57,9 @@ func mayHideDelay(current, past v1alpha1.Replica) bool {
 		return false
 	}
 
-	pastSeconds := past.Impact.DelaySeconds
-	switch {
-	case current.SlowestRequestsSeconds != nil:
-		hasOtherCause := ptr.Deref(current.DelaySeconds, 0) <= delay.HarmfulShare**current.SlowestRequestsSeconds
-		return hasOtherCause && *current.SlowestRequestsSeconds >= pastSeconds
-	case current.RareRequestDelaySeconds != nil:
-		return *current.RareRequestDelaySeconds >= pastSeconds/2
+	if slowest := current.SlowestRequestsSeconds; slowest != nil {
+		hasOtherCause := ptr.Deref(current.DelaySeconds, 0) <= delay.HarmfulShare**slowest
+		return hasOtherCause && *slowest >= past.Impact.DelaySeconds
 	}
 
 	hasComparableBound := current.DelayIsLowerBound && past.Impact.LowerBound

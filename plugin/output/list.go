@@ -181,10 +181,10 @@ func describeHarmed(all []*source.Workload) string {
 	harmedOrQueuing := map[owner.Ref]bool{}
 	for _, w := range all {
 		ref := owner.NewRef(w.Namespace, w.Kind, w.Name)
-		if harm.IsHarm(w.Impact) {
+		if harm.IsHarm(w.Impact) || w.PastHarm() != nil {
 			harmed[ref] = true
 		}
-		if harm.Matters(w.Impact) {
+		if harm.Matters(w.Impact) || w.PastHarm() != nil {
 			harmedOrQueuing[ref] = true
 		}
 	}
