@@ -16,12 +16,12 @@ import (
 
 // MergeBirth applies signals in order and returns the resulting PodBirthCertificate. If no signal
 // replaces the existing object, MergeBirth returns that object (old), which may be nil.
-func MergeBirth(old *v1alpha1.PodBirthCertificate, name string, p Pod, signals []event.Signal) *v1alpha1.PodBirthCertificate {
+func MergeBirth(old *v1alpha1.PodBirthCertificate, name string, p Pod, signals []event.Signal, now time.Time) *v1alpha1.PodBirthCertificate {
 	for _, s := range signals {
 		if s.Birth == nil {
 			continue // A resolved alert has no data about the start.
 		}
-		if next := certificate(old, name, p, s); old == nil || supersedes(old, next) {
+		if next := certificate(old, name, p, s); old == nil || supersedes(old, next, Predates(s, old.Spec.DetectedAt, now)) {
 			old = next
 		}
 	}
@@ -124,7 +124,7 @@ func OnlyAddsStages(old, next *v1alpha1.PodBirthCertificate) bool {
 // An exporter's report is therefore kept, unless the new report only adds stages, or unless only
 // the new report is complete. A report that does not state whether it is complete is replaced by
 // any newer report.
-func supersedes(old, next *v1alpha1.PodBirthCertificate) bool {
+func supersedes(old, next *v1alpha1.PodBirthCertificate, isOlder bool) bool {
 	if SameSpec(old, next) {
 		return false
 	}
@@ -138,5 +138,5 @@ func supersedes(old, next *v1alpha1.PodBirthCertificate) bool {
 		now := next.Spec.Complete
 		return !*was && now != nil && *now
 	}
-	return old.Spec.DetectedAt == nil || !next.Spec.DetectedAt.Before(old.Spec.DetectedAt)
+	return !isOlder
 }

@@ -48,8 +48,12 @@ func recordLimitChange(w *v1alpha1.KernelWhisper, report advice.Finding) {
 // addLimitChange records the effect of a CPU limit change. It ignores a change that is already
 // recorded, because later events repeat the change.
 func addLimitChange(st *v1alpha1.KernelWhisperStatus, c v1alpha1.LimitChange) {
-	if n := len(st.LimitChanges); n > 0 && !c.ObservedAt.After(st.LimitChanges[n-1].ObservedAt.Time) {
-		return
+	if n := len(st.LimitChanges); n > 0 {
+		last := st.LimitChanges[n-1]
+		hasSameValues := c.FromCores == last.FromCores && c.LimitCores == last.LimitCores && c.BeforeRatio == last.BeforeRatio
+		if hasSameValues || !c.ObservedAt.After(last.ObservedAt.Time) { // A rewound change no longer has the sender's time.
+			return
+		}
 	}
 
 	st.LimitChanges = append(st.LimitChanges, c)

@@ -60,6 +60,8 @@ func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []eve
 		if !mayChange(w, s) {
 			continue
 		}
+
+		rewindBefore(w, s, now)
 		if s.Type == event.TypeCPUReported {
 			addReportedUsage(w, *s.Reported)
 			continue
@@ -81,6 +83,34 @@ func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []eve
 	}
 
 	return w
+}
+
+// rewindBefore moves a finding's times in the future to just before a signal, so that they can't outrank that signal.
+func rewindBefore(w *v1alpha1.KernelWhisper, s event.Signal, now time.Time) {
+	measured := s.Timestamp
+	if s.Reported != nil {
+		measured = s.Reported.Observed
+	}
+
+	isOrderedByArrival := s.Source == event.SourceAlertmanager
+	if isOrderedByArrival || measured.IsZero() || measured.After(now) {
+		measured = now
+	}
+
+	w.Rewind(horizonOf(s, now), measured.UTC().Truncate(time.Second).Add(-time.Second))
+}
+
+// horizonOf returns the latest stored time that can be right. A sender whose clock is ahead has stored such times itself.
+func horizonOf(s event.Signal, now time.Time) time.Time {
+	if s.Timestamp.After(now) {
+		return now.Add(event.MaxSkew)
+	}
+	return now
+}
+
+// Predates reports whether a signal is older than a stored time, which may be nil. A time in the future does not count.
+func Predates(s event.Signal, stored *metav1.Time, now time.Time) bool {
+	return stored != nil && s.Timestamp.Before(stored.Time) && !stored.After(horizonOf(s, now))
 }
 
 // setSubject records in the spec what a signal is about.

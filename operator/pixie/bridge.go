@@ -80,14 +80,26 @@ const rememberedBatches = 64
 // maxStateBytes limits the state file. The timestamps of one key take about 2 kB.
 const maxStateBytes = 256 << 20
 
-func (s state) has(r bridgeRow) bool {
+// timesOf omits the times in the future if a row is from the present, because a clock was then set back.
+func (s state) timesOf(r bridgeRow) []time.Time {
 	times := s[r.key]
+	horizon := time.Now().Add(event.MaxSkew)
+	if r.time.After(horizon) {
+		return times
+	}
+
+	future, _ := slices.BinarySearchFunc(times, horizon, time.Time.Compare)
+	return times[:future]
+}
+
+func (s state) has(r bridgeRow) bool {
+	times := s.timesOf(r)
 	_, found := slices.BinarySearchFunc(times, r.time, time.Time.Compare)
 	return found || len(times) == rememberedBatches && r.time.Before(times[0])
 }
 
 func (s state) add(r bridgeRow) {
-	times := s[r.key]
+	times := s.timesOf(r)
 	at, found := slices.BinarySearchFunc(times, r.time, time.Time.Compare)
 	if found {
 		return

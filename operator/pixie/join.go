@@ -71,7 +71,8 @@ func (j *Joiner) rememberUsage(s event.Signal) bool {
 	defer j.mu.Unlock()
 
 	c := j.containerOf(s)
-	if old, known := c.usage[s.Source]; !known || !s.Reported.Observed.Before(old.Observed) {
+	old := c.usage[s.Source]
+	if isOlder := s.Reported.Observed.Before(old.Observed) && !old.Observed.After(j.now()); !isOlder {
 		c.usage[s.Source] = *s.Reported
 	}
 

@@ -88,7 +88,7 @@ func TestOneCertificatePerPod(t *testing.T) {
 		assert.Equal(t, c.writes == 2, got.Spec.TotalSyscalls == 7, name)
 		assert.EqualValues(t, c.writes, b.writes("file"), name)
 		assert.EqualValues(t, c.writes, got.Generation, name)
-		together := finding.MergeBirth(nil, got.Name, finding.Pod{}, []event.Signal{first, second})
+		together := finding.MergeBirth(nil, got.Name, finding.Pod{}, []event.Signal{first, second}, second.Timestamp.Add(time.Hour))
 		assert.Equal(t, got.Spec.TotalSyscalls, together.Spec.TotalSyscalls, "%s: reports that share a write have the same result", name)
 	}
 }

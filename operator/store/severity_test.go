@@ -277,3 +277,21 @@ func TestACurrentCostPrecedesThePast(t *testing.T) {
 		assert.Equal(t, c.severity, w.Spec.Severity, row)
 	}
 }
+
+func TestANewReportOutranksTimesInTheFuture(t *testing.T) {
+	b := clusterWithReplicas(t, 1)
+	b.pass(2 * time.Hour)
+	early := throttledReplica(0, 55, 0.07)
+	early.Timestamp = b.cluster.opts.Now()
+	b.reconcileWorkloadOf(b.send(early))
+
+	b.pass(-2 * time.Hour)
+	late := throttledReplica(0, 95, 0.07)
+	late.Timestamp = b.cluster.opts.Now().Add(-10 * time.Second)
+	pod := b.send(late)
+	w := b.reconcileWorkloadOf(pod)
+
+	assert.Equal(t, "95%", pod.Status.Columns.Throttled)
+	assert.Equal(t, "95%", w.Status.Columns.Throttled)
+	assert.False(t, w.Spec.DetectedAt.After(b.cluster.opts.Now()))
+}

@@ -284,7 +284,7 @@ func (s *storage) writeBirth(ctx context.Context, id finding.Key, p finding.Pod,
 		return nil, err
 	}
 	old, _ := current.(*v1alpha1.PodBirthCertificate)
-	switch next := finding.MergeBirth(old, id.BirthName(), p, signals); {
+	switch next := finding.MergeBirth(old, id.BirthName(), p, signals, s.opts.Now()); {
 	case next == nil:
 		return nil, errIgnored
 	case next == old:
@@ -377,7 +377,7 @@ func (s *storage) sameSubject(ctx context.Context, o client.Object, p finding.Po
 
 	signalIsAboutOtherPod := p.Exists && r.PodUID != "" && r.PodUID != p.UID && r.PodUID != p.Hash
 	objectMatchesPod := o == nil || uid == "" || p.UID == "" || uid == p.UID // an unknown UID matches any
-	signalIsOlder := detected != nil && r.Timestamp.Before(detected.Time)
+	signalIsOlder := finding.Predates(r, detected, s.opts.Now())
 	if !signalIsAboutOtherPod {
 		if objectMatchesPod {
 			return o, nil

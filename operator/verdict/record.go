@@ -28,6 +28,17 @@ const (
 	podsRefresh = 5 * time.Minute
 )
 
+// WithoutFutureTimes returns a copy of a stored finding in which no time can outrank a new report. w may be nil.
+func WithoutFutureTimes(w *v1alpha1.WorkloadWhisper, now time.Time) *v1alpha1.WorkloadWhisper {
+	if w == nil {
+		return nil
+	}
+
+	w = w.DeepCopy()
+	w.Rewind(now, grace)
+	return w
+}
+
 // Observations returns the observations of a stored finding. The result must not be changed. w may
 // be nil.
 func Observations(w *v1alpha1.WorkloadWhisper) []v1alpha1.Observation {

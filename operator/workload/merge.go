@@ -24,6 +24,7 @@ func Merge(old *v1alpha1.WorkloadWhisper, t Template, r Report, now time.Time) (
 // [Merge].
 func Next(in verdict.Input, t Template, r Report, more ...Report) (*v1alpha1.WorkloadWhisper, *v1alpha1.WorkloadChange) {
 	in.Now = in.Now.Truncate(time.Second) // Stored times have no fractions.
+	in.Previous = verdict.WithoutFutureTimes(in.Previous, in.Now)
 	in.Workload = r.Ref()
 	in.Cluster = t.cluster()
 	if in.Replicas == nil && t.read != nil {
