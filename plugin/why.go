@@ -11,6 +11,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
@@ -55,6 +56,9 @@ func (p Plugin) Why(ctx context.Context, t source.Target, flags Question, now ti
 		return err
 	}
 
+	all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
+	t, wrongName := p.Resolve(ctx, t, all)
+
 	q := why.Question{
 		Span:      span,
 		Namespace: p.Namespace,
@@ -71,19 +75,21 @@ func (p Plugin) Why(ctx context.Context, t source.Target, flags Question, now ti
 
 	a := output.Why{Subject: q.Kind + "/" + q.Name, Zone: now.Location(), Past: flags.At != ""}
 	a.Answer, err = p.Explain(ctx, q)
+	if wrongName != nil && a.KnownSeconds == 0 { // A deleted pod or workload can still have a record.
+		return wrongName
+	}
 	if err != nil {
 		return err
 	}
 	if q.Kind != "node" {
-		p.addFindings(ctx, t, &a)
+		p.addFindings(ctx, t, all, &a)
 	}
 
 	return p.Printer.Why(a)
 }
 
 // addFindings adds the current problem and the recommended limit of the target's workload to an answer.
-func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why) {
-	all, _ := source.Findings(ctx, p.API, p.Namespace) // The answer is useful without the findings too.
+func (p Plugin) addFindings(ctx context.Context, t source.Target, all []*source.Workload, a *output.Why) {
 	found := t.Find(ctx, p.API, all)
 	if ref, ok := owner.ParseRef(a.Namespace, a.Workload); ok && len(found) == 0 { // The target is a pod.
 		found = source.Target{Kind: ref.Kind, Name: ref.Name, Container: t.Container}.Among(all)
@@ -94,7 +100,10 @@ func (p Plugin) addFindings(ctx context.Context, t source.Target, a *output.Why)
 	}
 
 	p.UpdateAdvice(ctx, found)
-	useWorkloadsLimit(&a.Answer, found)
+	if w := findLimitOwner(&a.Answer, found); w != nil {
+		useWorkloadsLimit(&a.Answer, w)
+		concludeAfterFix(a, w)
+	}
 	source.NewLiveReader(p.API).DropOutdatedAdvice(ctx, &a.Answer)
 	if len(found) > 0 && found[0].Main() != nil {
 		a.Current = found[0] // the worst container
@@ -131,23 +140,39 @@ func wasHarmedIn(w *source.Workload, span why.Span) bool {
 	})
 }
 
+// findLimitOwner returns the container whose CPU limit applies to the answer's container, or nil.
+func findLimitOwner(a *why.Answer, containers []*source.Workload) *source.Workload {
+	for _, w := range containers {
+		sharesLimit := a.PodLimit != nil && w.PodLimit != nil
+		if sharesLimit || (a.PodLimit == nil && w.Container == a.Container) {
+			return w
+		}
+	}
+	return nil
+}
+
+// concludeAfterFix says that nothing remains to be done, unless something other than the CPU limit was the main cause. The
+// minor causes get no advice either, because throttling itself causes waiting.
+func concludeAfterFix(a *output.Why, w *source.Workload) {
+	hasOtherCause := len(a.Causes) > 0 && a.Causes[0].Name != advice.ByLimit
+	isAboutFix := len(w.Changes) > 0 && (len(a.Causes) == 0 || w.Changes[len(w.Changes)-1].ObservedAt.After(a.Start))
+
+	if w.FixWorked() && isAboutFix && !hasOtherCause {
+		a.Recommendations = nil
+		a.Done = "Nothing remains to be done about the CPU limit. " + w.LimitHeadline()
+	}
+}
+
 // useWorkloadsLimit replaces the CPU limit that the answer recommends for one pod. The workload's
 // recommendation is based on all replicas.
-func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
+func useWorkloadsLimit(a *why.Answer, w *source.Workload) {
 	adviceIndex := slices.IndexFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit)
-	containerIndex := slices.IndexFunc(containers, func(w *source.Workload) bool {
-		if a.PodLimit != nil {
-			return w.PodLimit != nil
-		}
-		return w.Container == a.Container
-	})
-	if adviceIndex < 0 || containerIndex < 0 {
+	if adviceIndex < 0 {
 		return
 	}
 
-	w := containers[containerIndex]
 	if w.Problem(summary.LimitTooHigh) != nil { // The throttling was rare enough for the week's budget.
-		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		a.DropAdviceAboutLimit()
 		return
 	}
 	if w.SetTo != "" {
@@ -155,7 +180,7 @@ func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
 		return
 	}
 	if w.ChangedLimitCores != nil { // The short answer says that the limit has changed.
-		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		a.DropAdviceAboutLimit()
 		return
 	}
 
@@ -167,7 +192,7 @@ func useWorkloadsLimit(a *why.Answer, containers []*source.Workload) {
 	if lastChange.ObservedAt.After(a.Start) && raisesLimit(lastChange) {
 		// The pod ran with the old limit, and a rollout has since replaced it. Remove the
 		// advice, because advice based on the old limit could lower the current limit.
-		a.Recommendations = slices.Delete(a.Recommendations, adviceIndex, adviceIndex+1)
+		a.DropAdviceAboutLimit()
 		a.Summary += " Since then, " + workload.Summary(lastChange) + "."
 	}
 }

@@ -2,6 +2,7 @@ package plugin
 
 import (
 	"encoding/json"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -71,4 +72,40 @@ func TestWhy(t *testing.T) {
 	for _, format := range []string{"json", "yaml"} {
 		assert.Contains(t, ask(operator.URL, "-o", format), "--limits=cpu=1200m", "every format has the same limit")
 	}
+}
+
+func TestWhyResolvesNamesLikeShow(t *testing.T) {
+	var recordedSeconds float64
+	operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		assert.NoError(t, json.NewEncoder(w).Encode(why.Answer{KnownSeconds: recordedSeconds}))
+	}))
+	t.Cleanup(operator.Close)
+
+	api := cluster(t)
+	pluginIn := func(namespace string) Plugin {
+		c := &source.Cluster{API: api, Namespace: namespace, From: source.FromAuto, Operator: source.Operator{URL: operator.URL}}
+		return Plugin{Cluster: c, Printer: output.Printer{Out: io.Discard}}
+	}
+
+	for want, c := range map[string]struct {
+		namespace string
+		target    source.Target
+	}{
+		"deploy/wbe not found in namespace shop": {"shop", source.Target{Kind: "deploy", Name: "wbe"}},
+		"add --namespace shop":                   {"default", source.Target{Kind: "deploy", Name: "web"}},
+		"Services are not supported":             {"shop", source.Target{Kind: "svc", Name: "web"}},
+		"pod/gone not found":                     {"shop", source.Target{Kind: "pod", Name: "gone"}},
+	} {
+		p := pluginIn(c.namespace)
+		err := p.Why(t.Context(), c.target, Question{}, time.Now())
+		require.ErrorContains(t, err, want)
+		assert.EqualError(t, p.Show(t.Context(), c.target), err.Error())
+	}
+
+	p := pluginIn("shop")
+	require.ErrorContains(t, p.Why(t.Context(), source.Target{Kind: "node", Name: "wroker"}, Question{}, time.Now()), "node/wroker not found")
+	require.NoError(t, p.Why(t.Context(), source.Target{Kind: "deploy", Name: "web"}, Question{}, time.Now()), "a workload needs no record")
+
+	recordedSeconds = 60
+	assert.NoError(t, p.Why(t.Context(), source.Target{Kind: "pod", Name: "gone"}, Question{}, time.Now()), "a deleted pod keeps its record")
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
@@ -52,14 +53,14 @@ func TestWhyGivesNoAdviceForALimitThatARolloutHasRaised(t *testing.T) {
 	w.Changes[0].ObservedAt.Time = changed
 	ask := func(start time.Time) why.Answer {
 		a := why.Answer{Namespace: "shop", Workload: "deployment/api", Container: "app", Start: start,
-			Recommendations: []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "1100m"}}}
-		useWorkloadsLimit(&a, []*source.Workload{w})
+			Recommendations: []v1alpha1.Recommendation{{Action: "increase_cpu_limits", SuggestedValue: "1100m"}, {Action: "allow_burst"}}}
+		useWorkloadsLimit(&a, w)
 		return a
 	}
 	before := ask(changed.Add(-time.Hour))
 	assert.Empty(t, before.Recommendations)
 	assert.Contains(t, before.Summary, "Since then, the CPU limit went from 200m to 4000m.")
-	assert.Len(t, ask(changed.Add(time.Hour)).Recommendations, 1)
+	assert.Len(t, ask(changed.Add(time.Hour)).Recommendations, 2)
 }
 
 func TestWhyPointsToWorkloadsThatWereHarmedThen(t *testing.T) {
@@ -84,4 +85,34 @@ func TestWhyPointsToWorkloadsThatWereHarmedThen(t *testing.T) {
 	var out strings.Builder
 	require.NoError(t, output.Printer{Out: &out}.Why(a))
 	assert.Regexp(t, `Look at +deployment/catalog: latency \+536ms\n +These .* unknown whether deployment/frontend depends`, out.String())
+}
+
+func TestWhyHasNothingToDoAfterAFixThatWorked(t *testing.T) {
+	changed := time.Date(2026, 3, 1, 13, 0, 0, 0, time.UTC)
+
+	for name, c := range map[string]struct {
+		throttledPercent *float64
+		cause            string
+		isDone           bool
+	}{
+		"the throttling has ended":    {new(0.0), advice.ByLimit, true},
+		"nothing is measured yet":     {nil, advice.ByLimit, false},
+		"the throttling continues":    {new(20.0), advice.ByLimit, false},
+		"the disk was the main cause": {new(0.0), advice.ByDisk, false},
+	} {
+		stored := &v1alpha1.WorkloadWhisper{Spec: v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app"}}
+		stored.Status.Phase = v1alpha1.Resolved
+		stored.Status.Changes = []v1alpha1.WorkloadChange{{ObservedAt: metav1.NewTime(changed), FromCores: 0.04, LimitCores: 0.4, InterimPercentage: c.throttledPercent}}
+		w := &source.Workload{Summary: *summary.All(nil, []*v1alpha1.WorkloadWhisper{stored})[0]}
+
+		a := output.Why{Zone: time.UTC, Answer: why.Answer{Start: changed.Add(-time.Minute), Causes: []why.Cause{{Name: c.cause}}}}
+		a.Recommendations = []v1alpha1.Recommendation{{Action: advice.IncreaseCPULimits}, {Action: advice.AllowBurst}}
+		useWorkloadsLimit(&a.Answer, w)
+		concludeAfterFix(&a, w)
+
+		var out strings.Builder
+		require.NoError(t, output.Printer{Out: &out}.Why(a))
+		assert.Equal(t, c.isDone, strings.Contains(out.String(), "Nothing remains to be done"), name)
+		assert.NotContains(t, out.String(), "bursts", name)
+	}
 }

@@ -58,6 +58,19 @@ func (s *Summary) Result() []string {
 	return append(all, unknowns...)
 }
 
+// FixWorked reports whether the container has no problem left, and has met its budget since the last change of its CPU limit.
+func (s *Summary) FixWorked() bool {
+	if !s.resolved || s.Main() != nil || len(s.Changes) == 0 {
+		return false
+	}
+
+	c := s.Changes[len(s.Changes)-1]
+	throttled := cmp.Or(c.MeasuredPercentage, c.InterimPercentage)
+	isWithinBudget := throttled != nil && *throttled <= 100*limit.Budget && len(s.listUnknowns(c)) == 0
+
+	return c.LimitCores == 0 || workload.Enough(c) || isWithinBudget
+}
+
 // listUnknowns says why the result of a resolved finding does not prove that the new limit is enough.
 func (s *Summary) listUnknowns(c v1alpha1.WorkloadChange) (all []string) {
 	if !s.resolved {

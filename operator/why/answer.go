@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
@@ -93,6 +94,33 @@ func (a *Answer) Lost() (sum float64) {
 		sum += c.PerSecond
 	}
 	return sum
+}
+
+// HasCause reports whether the answer lists a cause of delay.
+func (a *Answer) HasCause(name string) bool {
+	return slices.ContainsFunc(a.Causes, func(c Cause) bool { return c.Name == name })
+}
+
+// CauseOf returns the cause of delay that a recommendation addresses. It returns the main cause for actions
+// that concern neither the CPU limit nor the node.
+func (a *Answer) CauseOf(r v1alpha1.Recommendation) string {
+	limitActions := []string{advice.ReviewPodQuota, advice.AllowBurst, advice.RemoveCPULimit, string(cheaper.Probe), string(cheaper.Heap), string(cheaper.Profile)}
+	nodeActions := []string{advice.RaiseCPURequest, advice.ReviewResourceRequests, advice.ReviewSystemService, advice.ReduceParallelism, advice.SpreadLoad}
+
+	switch {
+	case r.SetsCPULimit(), slices.Contains(limitActions, r.Action):
+		return advice.ByLimit
+	case slices.Contains(nodeActions, r.Action) && a.HasCause(advice.ByNeighbour):
+		return advice.ByNeighbour
+	case len(a.Causes) > 0:
+		return a.Causes[0].Name
+	}
+	return ""
+}
+
+// DropAdviceAboutLimit removes every recommendation against throttling, because the CPU limit no longer needs a fix.
+func (a *Answer) DropAdviceAboutLimit() {
+	a.Recommendations = slices.DeleteFunc(a.Recommendations, func(r v1alpha1.Recommendation) bool { return a.CauseOf(r) == advice.ByLimit })
 }
 
 // Cause is a way in which the kernel delayed a container.

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
-	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 )
@@ -14,25 +13,25 @@ func (a *Why) isAnswered(cause string) bool {
 	return a.Current != nil && a.Current.HasAction() && a.Current.Explains(cause)
 }
 
-func (a *Why) hasCause(name string) bool {
-	return slices.ContainsFunc(a.Causes, func(c why.Cause) bool { return c.Name == name })
-}
-
 // toDoFacts returns what to do about the main cause, and about both the CPU limit and the node if both cost
 // time. It refers to the short answer where that has the action, so that the two can't differ.
 func (p Printer) toDoFacts(a Why) (all []fact) {
+	if a.Done != "" {
+		return []fact{{label: "To do", lines: []string{a.Done}}}
+	}
+
 	if slices.ContainsFunc(a.Causes, func(c why.Cause) bool { return a.isAnswered(c.Name) }) {
 		all = append(all, referToShortAnswer(a))
 	}
 
 	shown := map[string]bool{}
 	for _, r := range a.Recommendations { // The best entry for each cause comes first.
-		cause := a.causeOf(r)
+		cause := a.CauseOf(r)
 		isBest := !shown[cause]
 		shown[cause] = true
 
 		isMain := len(a.Causes) == 0 || cause == a.Causes[0].Name
-		sharesBlame := a.hasCause(advice.ByLimit) && (cause == advice.ByLimit || cause == advice.ByNeighbour)
+		sharesBlame := a.HasCause(advice.ByLimit) && (cause == advice.ByLimit || cause == advice.ByNeighbour)
 		showAsBest := isBest && (isMain || sharesBlame)
 		isRepeated := isBest && a.isAnswered(cause)
 
@@ -65,20 +64,4 @@ func referToShortAnswer(a Why) fact {
 		where = "below"
 	}
 	return fact{label: "To do", lines: []string{title + ", as described " + where + "."}}
-}
-
-// causeOf returns the cause of delay that a recommendation addresses. It returns the main cause for actions
-// that concern neither the CPU limit nor the node.
-func (a *Why) causeOf(r v1alpha1.Recommendation) string {
-	isAboutNode := slices.Contains([]string{advice.ReviewResourceRequests, advice.ReviewSystemService, advice.ReduceParallelism, advice.SpreadLoad}, r.Action)
-
-	switch {
-	case r.SetsCPULimit() || r.Action == advice.ReviewPodQuota:
-		return advice.ByLimit
-	case isAboutNode && a.hasCause(advice.ByNeighbour):
-		return advice.ByNeighbour
-	case len(a.Causes) > 0:
-		return a.Causes[0].Name
-	}
-	return ""
 }

@@ -24,6 +24,8 @@ type Why struct {
 	// AlsoHarmed are the namespace's other workloads that were harmed in the time range, worst first. They are
 	// set only if the kernel's delays do not explain the latency.
 	AlsoHarmed []*source.Workload `json:"-"`
+	// Done says that a fix has worked, or is empty.
+	Done string `json:"-"`
 
 	Subject string         `json:"-"` // such as deployment/web
 	Zone    *time.Location `json:"-"`
@@ -66,6 +68,9 @@ func (p Printer) whyFacts(a Why, clock func(time.Time) string) []fact {
 
 	// The short answer already has the measurements and the action for a cause that it names.
 	answered := len(a.Causes) > 0 && a.isAnswered(a.Causes[0].Name)
+	if a.Done != "" { // What used the CPU time would suggest a cheaper fix.
+		a.QuotaUse = nil
+	}
 	if a.Elsewhere && !p.isDetailed() { // A fix for a minor cause would not help.
 		a.Causes = nil
 		a.Recommendations = nil

@@ -46,7 +46,7 @@ func (c *Cluster) containersOf(ctx context.Context, t Target) ([]*survey.Contain
 	}
 	if len(all) == 0 {
 		slices.Sort(names)
-		return nil, fmt.Errorf("%.80s has no container %.80q, only %q", t, t.Container, slices.Compact(names))
+		return nil, targetError{fmt.Errorf("%.80s has no container %.80q, only %q", t, t.Container, slices.Compact(names))}
 	}
 
 	return all, nil
@@ -63,7 +63,10 @@ func (c *Cluster) runningContainers(ctx context.Context, namespace string, t Tar
 // templateContainers returns the containers of a workload that runs no pods, such as a CronJob between runs.
 func (c *Cluster) templateContainers(ctx context.Context, t Target) ([]*survey.Container, error) {
 	notFound := func(text string) error {
-		return cmp.Or(c.Elsewhere(ctx, t), fmt.Errorf("%.80s %s%s", t, text, c.Where()))
+		return targetError{cmp.Or(c.Elsewhere(ctx, t), fmt.Errorf("%.80s %s%s", t, text, c.Where()))}
+	}
+	if IsKind("Service", t.Kind) {
+		return nil, targetError{fmt.Errorf("%.80s: Services are not supported; name the workload behind the Service, such as deployment/web", t)}
 	}
 
 	kind, builtin := BuiltinKind(t.Kind)
@@ -85,7 +88,7 @@ func (c *Cluster) templateContainers(ctx context.Context, t Target) ([]*survey.C
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace}}
 	err = runtime.DefaultUnstructuredConverter.FromUnstructured(spec, &pod.Spec)
 	if err != nil || len(pod.Spec.Containers) == 0 {
-		return nil, fmt.Errorf("%.80s has no pod template; name a workload, such as deployment/web", t)
+		return nil, targetError{fmt.Errorf("%.80s has no pod template; name a workload, such as deployment/web", t)}
 	}
 
 	pod.Spec.NodeName = "" // nothing runs, so no kubelet must be read

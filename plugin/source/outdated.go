@@ -128,6 +128,9 @@ func (r LiveReader) DropOutdatedAdvice(ctx context.Context, a *why.Answer) {
 	}
 
 	if l := r.read(ctx, ref, container); slices.ContainsFunc(a.Recommendations, l.isLoweredBy) {
+		if cpuLimit := v1alpha1.ForCPULimit(a.Recommendations); cpuLimit != nil && l.isLoweredBy(*cpuLimit) {
+			a.DropAdviceAboutLimit()
+		}
 		a.Recommendations = slices.DeleteFunc(a.Recommendations, l.isLoweredBy)
 		a.Summary += " " + changedSince
 	}

@@ -66,6 +66,7 @@ func IsKind(kind, name string) bool {
 		"cj":     "cronjob",
 		"po":     "pod",
 		"ro":     "rollout",
+		"svc":    "service",
 	}
 
 	name, _, _ = strings.Cut(strings.ToLower(name), ".")
