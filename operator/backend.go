@@ -205,7 +205,7 @@ func openCluster(running, storing context.Context, o *options, opts store.Option
 			Resize:    bounds,
 			Budget:    budget,
 			Leading:   poller,
-			Coverage:  coveragePublisher{API: api, Namespace: o.namespace, FindFaults: exporters.FindFaults, Log: log},
+			Coverage:  coveragePublisher{API: api, Namespace: o.namespace, FindFaults: exporters.FindFaults, Poller: o.prometheus.polling, Log: log},
 			Namespace: o.namespace,
 			Maximum:   installation.Maximum{PerNamespace: o.limits.PerNamespace, Total: o.limits.Total},
 			Logger:    log,

@@ -12,9 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
+	poll "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
 
-// This file publishes on the operator's Lease which exporters do not cover their nodes.
+// This file publishes on the operator's Lease which exporters do not cover their nodes, and whether Prometheus is read.
 
 const (
 	// minPause is the time between two checks.
@@ -30,7 +31,9 @@ type coveragePublisher struct {
 	// Namespace is the namespace of the Lease.
 	Namespace  string
 	FindFaults func(context.Context) (faults installation.Faults, asked int, err error)
-	Log        *slog.Logger
+	// Poller is nil without Prometheus.
+	Poller *poll.Poller
+	Log    *slog.Logger
 }
 
 // Start implements manager.Runnable.
@@ -70,15 +73,23 @@ func (p coveragePublisher) publishFaults(ctx context.Context, previous, current 
 			confirmed[id] = fault
 		}
 	}
-	if maps.Equal(confirmed, published) {
+
+	annotations := confirmed.Annotate(lease.Annotations)
+	delete(annotations, installation.AnnotationReadsPrometheus)
+	if p.Poller != nil && !p.Poller.HasFailed() {
+		annotations[installation.AnnotationReadsPrometheus] = "true"
+	}
+	if maps.Equal(annotations, lease.Annotations) {
 		return nil
 	}
 
-	lease.Annotations = confirmed.Annotate(lease.Annotations)
+	lease.Annotations = annotations
 	if err := p.API.Update(ctx, &lease); err != nil {
 		return fmt.Errorf("updating the Lease: %w", err)
 	}
 
-	p.Log.InfoContext(ctx, "Published the exporters that do not cover their nodes; kubectl gossip -A shows the nodes", "exporters", len(confirmed))
+	if !maps.Equal(confirmed, published) {
+		p.Log.InfoContext(ctx, "Published the exporters that do not cover their nodes; kubectl gossip -A shows the nodes", "exporters", len(confirmed))
+	}
 	return nil
 }

@@ -85,6 +85,8 @@ func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Wo
 		Coverage:          gaps,
 		KubeletsDenied:    coverage.KubeletsDenied,
 		KubeletsUnchecked: coverage.KubeletsUnchecked,
+
+		CoversLightThrottling: coverage.CoversLightThrottling(all),
 	})
 }
 

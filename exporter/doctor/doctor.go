@@ -170,7 +170,21 @@ type cgroupCheck struct {
 	needsCPUController bool
 }
 
+// fixForController says how to give cgroups the files of a controller.
+func fixForController(version int, controller string) string {
+	if version == 2 {
+		return "Enable the " + controller + " controller in cgroup.subtree_control."
+	}
+	return "Mount the " + controller + " hierarchy, and create each cgroup in it too, as container runtimes do."
+}
+
 func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
+	version := tree.Mounts().Version
+	usageFix := "Make sure that the exporter may read each cgroup's cpu.stat."
+	if version != 2 {
+		usageFix = fixForController(version, "cpuacct")
+	}
+
 	return []cgroupCheck{
 		{
 			what: "CPU usage",
@@ -179,7 +193,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 				return err == nil && stat.HasUsage
 			},
 			lost: "cpu_usage_seconds_total, cpu_gap_cores",
-			fix:  "On cgroup v1, also create each cgroup in the cpuacct hierarchy, as container runtimes do.",
+			fix:  usageFix,
 		},
 		{
 			what: "throttle counters",
@@ -188,7 +202,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 				return err == nil && stat.HasBandwidth
 			},
 			lost:               "cpu_periods_total, cpu_throttled_*",
-			fix:                "Enable the cpu controller in cgroup.subtree_control. The kernel must be built with CONFIG_CFS_BANDWIDTH.",
+			fix:                fixForController(version, "cpu") + " The kernel must be built with CONFIG_CFS_BANDWIDTH.",
 			needsCPUController: true,
 		},
 		{
@@ -208,7 +222,7 @@ func cgroupChecks(tree *cgroup.Tree) []cgroupCheck {
 				return err == nil && ok
 			},
 			lost: "memory_usage_bytes, memory_working_set_bytes, memory_events_total",
-			fix:  "Enable the memory controller in cgroup.subtree_control. If the kernel disables the controller, boot with cgroup_enable=memory.",
+			fix:  fixForController(version, "memory") + " If the kernel disables the controller, boot with cgroup_enable=memory.",
 		},
 		{
 			what: "pressure",

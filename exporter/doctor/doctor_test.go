@@ -47,7 +47,8 @@ What to do:
 
 2 of 2 checks failed.
 `},
-		"all well": {[]finding{good}, "cgroups  ok  v2 at /sys/fs/cgroup\n\nAll 1 checks passed.\n"},
+		"a warning": {[]finding{{What: "kubelet", OK: true, Warning: true, How: "slow"}}, "kubelet  warning  slow\n\n1 of 1 checks gave a warning. None failed.\n"},
+		"all well":  {[]finding{good}, "cgroups  ok  v2 at /sys/fs/cgroup\n\nAll 1 checks passed.\n"},
 		"one could not run": {[]finding{good, untried}, `cgroups  ok  v2 at /sys/fs/cgroup
 memory   ?   no container or service runs here
 
@@ -213,4 +214,9 @@ func TestDoctorSaysThatNothingIsMeasured(t *testing.T) {
 	emptyHost := judgeVisibility(cgroup.Mounts{}, nil)
 	assert.Contains(t, emptyHost.How, "nothing can be measured until")
 	assert.NoError(t, exitError([]finding{emptyHost}, true))
+}
+
+func TestAdviceFitsTheCgroupVersion(t *testing.T) {
+	assert.Contains(t, fixForController(2, "memory"), "cgroup.subtree_control")
+	assert.NotContains(t, fixForController(1, "memory"), "cgroup.subtree_control", "only cgroup v2 has that file")
 }

@@ -74,7 +74,7 @@ func formatFixes(findings []finding) string {
 }
 
 func formatSummary(findings []finding) string {
-	var failed, skipped int
+	var failed, warned, skipped int
 	for _, f := range findings {
 		switch {
 		case f.Lost == lostEverything:
@@ -83,13 +83,20 @@ func formatSummary(findings []finding) string {
 			skipped++
 		case f.failed():
 			failed++
+		case f.Warning:
+			warned++
 		}
 	}
 
 	ran := len(findings) - skipped
 	text := fmt.Sprintf("All %d checks passed.", ran)
-	if failed > 0 {
+	switch {
+	case failed > 0 && warned > 0:
+		text = fmt.Sprintf("%d of %d checks failed, and %d gave a warning.", failed, ran, warned)
+	case failed > 0:
 		text = fmt.Sprintf("%d of %d checks failed.", failed, ran)
+	case warned > 0:
+		text = fmt.Sprintf("%d of %d checks gave a warning. None failed.", warned, ran)
 	}
 	if skipped > 0 {
 		text += fmt.Sprintf(" Another %d (marked ?) could not run.", skipped)

@@ -198,6 +198,9 @@ func mergeEvidence(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool) {
 	if !s.Resolved && (takesEvidence(w, s) || s.Unverified) {
 		setEvidence(w, s, f)
 	}
+	if s.Resolved && s.CPU != nil && s.Source == event.SourceEBPF && w.Spec.Source == v1alpha1.SourceEBPF {
+		w.Spec.Insights = advice.UpdateLimitChange(w.Spec.Insights, f) // A resolved finding keeps its other insights.
+	}
 	if s.Recorded != nil {
 		w.Spec.Recording = cmp.Or(why.Keep(*s.Recorded, why.Span(s.RecordedSpan)), w.Spec.Recording)
 	}

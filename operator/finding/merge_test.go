@@ -1,7 +1,9 @@
 package finding
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -38,4 +40,29 @@ func TestNewsIgnoresChangedNumbers(t *testing.T) {
 	other := w("a 1")
 	other.Spec.Severity = "critical"
 	assert.True(t, News(w("a 1"), other))
+}
+
+func TestAnInsightDescribesTheLastChange(t *testing.T) {
+	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	var w *v1alpha1.KernelWhisper
+	report := func(cores, checkedFrom, checkedTo float64, resolved bool) string {
+		at = at.Add(time.Minute)
+		check := &event.LimitCheck{Timestamp: at, FromCPULimit: checkedFrom, CPULimit: checkedTo}
+		s := event.Signal{
+			Head:   event.Head{Type: event.TypeCPUThrottle, Timestamp: at, Resolved: resolved},
+			Source: event.SourceEBPF,
+			CPU:    &event.CPU{ThrottlePercentage: 60, CPULimit: &cores, Prediction: &event.Prediction{Check: check}},
+		}
+
+		w = MergeWhisper(w, "web", Pod{}, []event.Signal{s}, at)
+		return strings.Join(w.Spec.Insights, "; ")
+	}
+
+	assert.Contains(t, report(0.03, 0.1, 0.03, false), "from 100m to 30m")
+	assert.NotContains(t, report(0.4, 0.1, 0.03, false), "The limit went", "the new limit is not measured yet")
+
+	report(0.03, 0.1, 0.03, false)
+	afterFix := report(0.4, 0.03, 0.4, true)
+	assert.Contains(t, afterFix, "from 30m to 400m")
+	assert.NotContains(t, afterFix, "from 100m")
 }

@@ -118,6 +118,12 @@ func (p *Poller) concludePoll(ctx context.Context, of cluster, err error, at tim
 	return &outcome{problemOf(err), at}
 }
 
+// HasFailed reports whether the last poll had a problem. Unlike Check, it sends no query.
+func (p *Poller) HasFailed() bool {
+	last := p.outcome.Load()
+	return last != nil && last.problem != nil
+}
+
 // Check returns the problem of the last poll, or nil if that poll succeeded. A replica that is not
 // the leader has no recent poll. On such a replica, Check runs the queries of a poll without
 // storing findings.

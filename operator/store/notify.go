@@ -21,6 +21,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -135,7 +136,7 @@ func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.Worklo
 
 	text := strings.Join(w.Spec.Insights, "; ")
 	if all := w.Status.Recommendations; len(all) > 0 && !cheaper.Kind(all[0].Action).ComesFirst() { // The insights have that fix.
-		text += "; " + all[0].Action + " to " + all[0].SuggestedValue
+		text += "; " + summary.Title(all[0])
 	}
 
 	log.InfoContext(ctx, text, "finding", w.Spec.Finding, "severity", w.Spec.Severity)

@@ -12,7 +12,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 	"github.com/kernel-gossip/kernel-gossip/plugin/source"
 )
 
@@ -26,6 +25,8 @@ type List struct {
 	Where string
 	// Complete reports that the list includes the workloads without a finding.
 	Complete bool
+	// CoversLightThrottling reports that every throttled workload can get a finding.
+	CoversLightThrottling bool
 	// KubeletsDenied reports that the user may not use --from kubelets.
 	KubeletsDenied bool
 	// KubeletsUnchecked reports that it is unknown whether the user may use that flag.
@@ -112,10 +113,7 @@ func (p Printer) conclusion(l List) string {
 		text += "For the reason and the fix, run: " + p.Selection.Command("show", first) + "\n"
 	}
 
-	operatorMeasures := slices.ContainsFunc(l.Workloads, func(w *source.Workload) bool {
-		return w.Workload != nil && workload.IsMeasured(w.Workload)
-	})
-	if !l.Complete && !operatorMeasures {
+	if !l.Complete && !l.CoversLightThrottling {
 		omitted := "This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods."
 		switch {
 		case l.KubeletsUnchecked:

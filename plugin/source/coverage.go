@@ -17,6 +17,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
 )
 
@@ -47,6 +48,15 @@ func (v Coverage) SelectDoubtful(all []*Workload) []*Workload {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool { return w.Main() == nil })
+}
+
+// CoversLightThrottling reports whether the operator reads all workloads from Prometheus. If the user may not read the
+// Lease, only a finding from Prometheus can show that.
+func (v Coverage) CoversLightThrottling(all []*Workload) bool {
+	if v.leaseErr == nil {
+		return v.readsPrometheus
+	}
+	return slices.ContainsFunc(all, func(w *Workload) bool { return w.Workload != nil && workload.IsMeasured(w.Workload) })
 }
 
 // String returns one line about what is missing or unknown, or "" for a healthy installation.

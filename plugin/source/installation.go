@@ -49,6 +49,8 @@ type parts struct {
 	operatorIsDown bool
 	// downSince is zero if the time is unknown.
 	downSince time.Time
+	// readsPrometheus is false if the Lease is unknown.
+	readsPrometheus bool
 	// maximum is nil if it is unknown.
 	maximum *installation.Maximum
 }
@@ -97,6 +99,7 @@ func (c *Cluster) readParts(ctx context.Context) parts {
 	default:
 		p.operatorIsDown = hasOperator && !hasReadyOperator // The exporters reach only ready pods.
 		p.maximum = installation.MaximumOf(lease.Labels)
+		p.readsPrometheus = lease.Annotations[installation.AnnotationReadsPrometheus] == "true"
 		p.faults = installation.FaultsOf(lease.Annotations)
 	}
 
