@@ -82,6 +82,12 @@ func securityKinds(paths []string) map[string]func() {
 				spawn(path, "", &syscall.SysProcAttr{Credential: user, AmbientCaps: []uintptr{unix.CAP_SETUID}})
 			}
 		},
+		"lowered": func() { // The child inherits this thread's lower capabilities, and execve restores them.
+			header := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}
+			caps := [2]unix.CapUserData{{Permitted: 1<<unix.CAP_SETUID | 1<<unix.CAP_SETGID, Effective: 1<<unix.CAP_SETUID | 1<<unix.CAP_SETGID}}
+			check(unix.Capset(&header, &caps[0]))
+			spawn(paths[0], "", nil)
+		},
 		"refused": func() {
 			refuse(unix.SYS_UNSHARE)
 			raw(unix.EPERM, unix.SYS_UNSHARE, unix.CLONE_NEWUTS, 0)()
@@ -181,6 +187,21 @@ func TestRootInUserNamespace(t *testing.T) {
 		p.do(t, "mapped_become 1 %d", entries)
 		assert.EqualValues(t, 1, gains(), "a user becomes root, %d entries", entries)
 	}
+}
+
+func TestRootThatRegainsItsCapabilities(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeSecurity)
+	setuid := filepath.Join(openDir(t), "setuid")
+	copyOfThis(t, setuid, 0o755|os.ModeSetuid)
+
+	g, p := container(t)
+	gains := func() uint64 { return reading(t, tracer.Security)[g.id].Counts[SecurityPrivilegeGain] }
+
+	p.do(t, "lowered 3 %s", setuid)
+	assert.Zero(t, gains(), "root stays root")
+
+	p.do(t, "as_user 2 %s", setuid)
+	assert.EqualValues(t, 2, gains(), "root's child is a user, and becomes root again")
 }
 
 func TestFileCapabilities(t *testing.T) {
