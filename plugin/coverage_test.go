@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -38,7 +39,8 @@ type withParts struct {
 	// handsOver makes the Lease appear released in every second response.
 	handsOver bool
 	// faults is published on the Lease. An exporter's ID is the name of its node.
-	faults installation.Faults
+	faults          installation.Faults
+	readsPrometheus bool
 }
 
 func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
@@ -80,6 +82,7 @@ func (c *withParts) leases() []coordinationv1.Lease {
 
 	lease := coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: new("leader"), RenewTime: new(metav1.NowMicro())}}
 	lease.Annotations = c.faults.Annotate(nil)
+	lease.Annotations[installation.AnnotationReadsPrometheus] = strconv.FormatBool(c.readsPrometheus)
 	if c.released {
 		lease.Spec.HolderIdentity = new("")
 	}
@@ -176,6 +179,14 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 			assert.Equal(t, c.want == "", stderr == "", name)
 		})
 	}
+}
+
+func TestTheListOmitsWorkloadsOnlyWithoutPrometheus(t *testing.T) {
+	c := installFindings(t, webFinding(0))
+	assert.Contains(t, c.output(t, "list"), "may omit")
+
+	c.parts.readsPrometheus = true
+	assert.NotContains(t, c.output(t, "list"), "may omit")
 }
 
 func TestTheCommandForDoctorSelectsTheCluster(t *testing.T) {

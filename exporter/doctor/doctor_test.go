@@ -172,8 +172,8 @@ func TestJudgeProbe(t *testing.T) {
 		"no exporter runs":            {attached, "", `ok +tp_btf\n\nAll 1`},
 		"another probe has a problem": {attached, metric + `attached{probe="oom"} 0`, `ok +tp_btf\n\nAll 1`},
 		"only the exporter failed":    {attached, metric + `attached{probe="network"} 0`, `FAILED .*exporter's log.*1 of 1`},
-		"too many connections":        {crowded, "", `warning .*per packet.*--requests.max-connections.*All 1`},
-		"only the exporter fell back": {attached, metric + `costly{probe="network"} 1`, `warning .*--requests.max-connections.*All 1`},
+		"too many connections":        {crowded, "", `warning .*per packet.*--requests.max-connections.*1 of 1 checks gave a warning`},
+		"only the exporter fell back": {attached, metric + `costly{probe="network"} 1`, `warning .*--requests.max-connections.*1 of 1 checks gave a warning`},
 		"a missing capability":        {bpf.Status{Reason: "needs CAP_BPF"}, "", `FAILED .*Run as root.*1 of 1`},
 		"the kernel lacks a feature": {
 			bpf.Status{Probe: bpf.ProbeThrottle, Unsupported: true, Reason: "no fentry", Lost: "durations"},

@@ -21,7 +21,7 @@ func TestTheAnnotationTurnsWaitingIntoHarm(t *testing.T) {
 		"a webhook":             {evidence{RareRequestDelaySeconds: new(1.1)}, "rare requests +1.1s", OfRule("sensitive_rare_requests", 1.1)},
 		"a consumer":            {evidence{QueueSeconds: new(0.7)}, "queued ~700ms", OfRule("sensitive_queued", 0.7)},
 		"a saturated consumer":  {evidence{Saturated: true}, "saturated", OfRule("sensitive_saturated", 1)},
-		"an overloaded webhook": {evidence{RareRequestDelaySeconds: new(1.1), QueueSeconds: new(3.0)}, "queued ~3s", OfRule("sensitive_queued", 3)},
+		"an overloaded webhook": {evidence{RareRequestDelaySeconds: new(1.1), QueueSeconds: new(3.0)}, "rare requests +1.1s, queued ~3s", WithRareRequests(OfRule("sensitive_queued", 3), new(1.1))},
 		"one slow request":      {evidence{RareRequestDelaySeconds: new(1.1), RareDelayIsHarmless: true}, "rare requests +1.1s", nil},
 		"a short delay":         {evidence{RareRequestDelaySeconds: new(0.02)}, "rare requests +20ms", nil},
 		"a short queue":         {evidence{QueueSeconds: new(0.02)}, "none measured", nil},

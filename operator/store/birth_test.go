@@ -111,6 +111,7 @@ func TestLateBirths(t *testing.T) {
 		assert.Equal(t, "clone3", first.Spec.SyscallTimeline[0].Name)
 		assert.Equal(t, first, b.sendBirths(podStart(noon()), podStart(noon().Add(-time.Minute))), "the same or an older report")
 		assert.EqualValues(t, 1, b.writes("file")+b.writes("spec"))
+		b.pass(time.Minute)
 		namesake := podStart(noon().Add(time.Minute))
 		namesake.PodUID = "b"
 		second := b.sendBirths(namesake)

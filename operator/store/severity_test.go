@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -71,6 +72,10 @@ func (b *bed) reconcileWorkloadOf(pod *v1alpha1.KernelWhisper) *v1alpha1.Workloa
 	return w
 }
 
+func hadHarm(w *v1alpha1.WorkloadWhisper) bool {
+	return slices.ContainsFunc(w.Status.Peaks, func(p v1alpha1.Replica) bool { return harm.IsHarm(p.Impact) })
+}
+
 // Replicas join one by one, and then change.
 func TestWorkloadIsAsSevereAsItsWorstPod(t *testing.T) {
 	const replicas = 3
@@ -93,7 +98,7 @@ func TestWorkloadIsAsSevereAsItsWorstPod(t *testing.T) {
 
 			want := harm.MaxSeverity(ofPods[0], harm.MaxSeverity(ofPods[1], ofPods[2]))
 			w := b.reconcileWorkloadOf(pod)
-			if harm.IsHarm(w.Status.Impact) { // The harm may be from an earlier step.
+			if hadHarm(w) { // The harm may be from an earlier step.
 				want = harm.MaxSeverity(want, harm.Warning)
 			}
 			require.Equal(t, want, w.Spec.Severity, "seed %d, step %d, pods %v", seed, step, ofPods)
@@ -157,7 +162,7 @@ func TestHarmThatNeedsTheAnnotationEndsWithIt(t *testing.T) {
 		webhook.CPU.RareDelayIsHarmless = staysAnnotated
 
 		w := b.reconcileWorkloadOf(b.send(webhook))
-		assert.Equal(t, staysAnnotated, harm.IsPast(w.Status.Impact), name)
+		assert.Equal(t, staysAnnotated, hadHarm(w), name)
 		assert.Equal(t, staysAnnotated, w.Spec.Severity == harm.Warning, name)
 	}
 }

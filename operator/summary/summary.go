@@ -44,7 +44,7 @@ type Summary struct {
 
 	// Impact is the worst impact of the container's findings.
 	Impact *v1alpha1.Impact `json:"impact,omitempty"`
-	// Peak is the worst harm of the last day, if it was clearly worse than the harm that continues.
+	// Peak is the worst harm of the last day, if it was clearly worse than the current impact.
 	Peak *v1alpha1.Impact `json:"peak,omitempty"`
 	// PeakReplica has the values at the time of Peak, or at the time of Impact if that harm has ended.
 	PeakReplica *v1alpha1.Replica `json:"peakReplica,omitempty"`

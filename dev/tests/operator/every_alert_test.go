@@ -42,7 +42,7 @@ func (c alertCase) namespace() string {
 }
 
 const (
-	throttledWhisper = `KernelWhisper warning .* 500m to 1100m: .*Metrics show 40% usage, kernel shows 75% throttled`
+	throttledWhisper = `KernelWhisper info .* 500m to 1100m: .*Metrics show 40% usage, kernel shows 75% throttled`
 	measuredWhisper  = `KernelWhisper warning "latency \+150ms" 500m to 1100m: .*Metrics show 40% usage, kernel shows 20% throttled`
 	measuredWorkload = `WorkloadWhisper warning "latency \+150ms" 500m to 1100m`
 	tooLowWorkload   = `WorkloadWhisper .* 500m to 1100m`

@@ -49,9 +49,9 @@ func TestSteadyContainers(t *testing.T) {
 		isTooLow        bool
 		predicts        bool
 	}{
-		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow warning 500m", "expected to be enough", true, true},
-		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold warning 1100m", limit.BacklogReason, true, true},
-		"a step":    {story{}, always(step), "LimitUntold warning 8800m", limit.LargeStepReason, true, false},
+		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow info 500m", "expected to be enough", true, true},
+		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold info 1100m", limit.BacklogReason, true, true},
+		"a step":    {story{}, always(step), "LimitUntold info 8800m", limit.LargeStepReason, true, false},
 
 		"only the margin of one core is missing":  {state: always(busy(1, 1.1, 0.05))},
 		"only the margin of two cores is missing": {state: always(backlogged(2, 2.1))},
@@ -69,7 +69,7 @@ func TestSteadyContainers(t *testing.T) {
 		"above that budget without histograms": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 1%", true, true},
 
 		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", false, false},
-		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow warning 1100m", "the running container needs only 500m", true, true},
+		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow info 1100m", "the running container needs only 500m", true, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := c.story
@@ -103,14 +103,14 @@ func TestSteadyContainers(t *testing.T) {
 	}
 }
 
-func TestRestartsWithinTheStartAreAWarning(t *testing.T) {
+func TestRestartsWithinTheStartMakeTheLimitTooLow(t *testing.T) {
 	s, starting := story{end: 40 * minute}, busy(0.2, 1.1, 0.7)
 	starting.startup = 1.1
 	for at := time.Duration(0); at < s.end; at += 90 * time.Second {
 		s.run("web-0", at, at+90*time.Second, always(starting))
 	}
 	l := s.play(t)
-	l.holds(t, 6, 40, "LimitTooLow warning 1100m")
+	l.holds(t, 6, 40, "LimitTooLow info 1100m")
 	assert.True(t, l[40].isTooLow)
 }
 
@@ -135,7 +135,7 @@ func TestANewLimit(t *testing.T) {
 	}{
 		"as recommended":     {newLimit: recommended, throttledPercent: 0.4, wantFinding: "Resolved"},
 		"without the margin": {newLimit: 1, throttledPercent: 3.6, wantFinding: "Resolved"},
-		"still too low":      {newLimit: 0.5, throttledPercent: 30, wantFinding: "LimitTooLow warning 1100m"},
+		"still too low":      {newLimit: 0.5, throttledPercent: 30, wantFinding: "LimitTooLow info 1100m"},
 	} {
 		for _, inPlace := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, in place %t", name, inPlace), func(t *testing.T) {
@@ -151,7 +151,7 @@ func TestANewLimit(t *testing.T) {
 				}
 
 				minutes := s.play(t)
-				minutes.holds(t, 8, 20, "LimitUntold warning 1100m")
+				minutes.holds(t, 8, 20, "LimitUntold info 1100m")
 
 				soon := minutes[22].whisper.Status
 				require.Len(t, soon.Changes, 1)
@@ -222,7 +222,7 @@ func TestBacklogAtAnEarlierLimitIsNotReported(t *testing.T) {
 }
 
 func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
-	for kind, severity := range map[string]string{"CronJob": "info", "Deployment": "warning"} {
+	for _, kind := range []string{"CronJob", "Deployment"} {
 		for _, length := range []time.Duration{100 * time.Second, 20 * time.Second} {
 			t.Run(fmt.Sprint(kind, " for ", length), func(t *testing.T) {
 				s := story{kind: kind, end: 40 * minute}
@@ -230,7 +230,7 @@ func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
 					s.run(fmt.Sprintf("web-%.0f", at.Seconds()), at, at+length, always(busy(0.2, 1.2, 0.4)))
 				}
 				l := s.play(t)
-				l.holds(t, 6, 40, "LimitTooLow "+severity+" 1200m")
+				l.holds(t, 6, 40, "LimitTooLow info 1200m")
 				assert.Equal(t, new(40.0), l[40].whisper.Spec.Evidence.ThrottlePercentage)
 				assert.Empty(t, l[40].whisper.Status.Changes)
 				for at := 22; at <= 40; at++ {
@@ -321,7 +321,7 @@ func TestOneNumberWithACustomBudget(t *testing.T) {
 	s := story{budget: "0.05", end: 30 * minute, more: `  workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{namespace="shop",workload="web",workload_kind="Deployment",container="app",phase="running",budget="0.05"} 0.431` + "\n"}
 	s.run("web-0", 0, forever, always(busy(0.2, 0.8, 0.4)))
 	l := s.play(t)
-	l.holds(t, 6, 30, "LimitTooLow warning 500m")
+	l.holds(t, 6, 30, "LimitTooLow info 500m")
 	assert.InDelta(t, 0.5, l[30].recorded, 1e-9)
 	assert.Contains(t, l[30].advice().Reason, "at most 5%")
 }

@@ -37,7 +37,10 @@ func randomReplica(random *rand.Rand) state {
 	brief := replicaUsing(0.2, share)
 	brief.throttledSeconds = 0.001
 
-	kinds := []state{replicaUsing(0.2, share), replicaUsing(0.4, share), scrapedStandby(share), startingReplica(share), brief}
+	lossy := replicaUsing(0.3, share)
+	lossy.droppedDatagrams = 150
+
+	kinds := []state{lossy, replicaUsing(0.2, share), replicaUsing(0.4, share), scrapedStandby(share), startingReplica(share), brief}
 	return kinds[random.IntN(len(kinds))]
 }
 
@@ -79,11 +82,10 @@ func TestSeverityOfUnequalReplicas(t *testing.T) {
 		want     v1alpha1.Severity
 	}{
 		"a standby is throttled most":      {[]state{busiest, scrapedStandby(0.9)}, "info"},
-		"a standby hides another replica":  {[]state{busiest, scrapedStandby(0.9), replicaUsing(0.42, 0.82)}, "warning"},
+		"heavy throttling without harm":    {[]state{busiest, scrapedStandby(0.9), replicaUsing(0.42, 0.82)}, "info"},
 		"an idle replica drops datagrams":  {[]state{busiest, scrapedStandby(0.9), receiver}, "warning"},
 		"a new pod is throttled most":      {[]state{busiest, startingReplica(0.9)}, "info"},
-		"a new pod hides another replica":  {[]state{busiest, startingReplica(0.9), replicaUsing(0.42, 0.6)}, "warning"},
-		"only one replica has a low usage": {[]state{replicaUsing(0.4, 0.45), replicaUsing(0.2, 0.3)}, "warning"},
+		"a new pod hides a harmed replica": {[]state{busiest, startingReplica(0.9), receiver}, "warning"},
 	} {
 		t.Run(name, func(t *testing.T) { assert.Equal(t, c.want, severityInPrometheus(t, c.replicas)) })
 	}

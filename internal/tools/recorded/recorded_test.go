@@ -28,6 +28,9 @@ func TestRecordedAnswers(t *testing.T) {
 		rows := map[string]Cells{}
 		for _, a := range replay(t, tape) {
 			a.CheckLimit(t, a.limitCores())
+			if a.HarmedBy == "" {
+				assert.Subset(t, []v1alpha1.Severity{"", harm.Info}, a.severities, "%s is healthy", a)
+			}
 			rows[a.String()] = a.cells()
 		}
 		return rows
@@ -144,7 +147,6 @@ func (a *answer) describeMisfits() string {
 	}{
 		{"harm missed", !isHealthy && !isFound},
 		{"false harm", isHealthy && a.harmedSamples > 0},
-		{"too severe", isHealthy && isAboveInfo},
 		{"delay too long", hasBothDelays && stated > maxDelayError*a.GainSeconds},
 		{"delay too short", hasBothDelays && !found.LowerBound && maxDelayError*stated < a.GainSeconds},
 		{"limit too high", a.IsTooHigh(a.limitCores())},
