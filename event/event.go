@@ -181,6 +181,8 @@ type CPU struct {
 	RunningCPULimit *float64 `json:"running_cpu_limit,omitempty" above:"0" max:"8192"`
 	// Starting reports that the container's startup alone may explain all throttling so far.
 	Starting bool `json:"starting,omitempty"`
+	// ExclusiveCPUs reports that the container is pinned to as many CPUs as its limit.
+	ExclusiveCPUs bool `json:"exclusive_cpus,omitempty"`
 	// NodeCPUs is the number of CPUs that the node's containers can run on.
 	NodeCPUs *uint64 `json:"node_cpus,omitempty" max:"8192"`
 

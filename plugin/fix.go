@@ -38,7 +38,7 @@ type Fix struct {
 	Format        string
 	Write, Shared bool
 	AllowDrift    bool
-	KeepRequest   bool
+	NoKeepRequest bool
 	Selection     output.Selection
 	Stderr        io.Writer
 }
@@ -91,10 +91,10 @@ func (f *Fix) Run(ctx context.Context, api client.Reader, out io.Writer) error {
 
 	stop = f.showRendering()
 	plan, err := checkout.Plan(ctx, selection.targets, fix.Options{
-		Shared:      f.Shared,
-		KeepRequest: f.KeepRequest,
-		Recommended: selection.recommended,
-		Live:        selection.liveWorkloads(ctx),
+		Shared:         f.Shared,
+		RequestFollows: f.NoKeepRequest,
+		Recommended:    selection.recommended,
+		Live:           selection.liveWorkloads(ctx),
 	})
 
 	stop()

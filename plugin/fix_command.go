@@ -27,6 +27,7 @@ type fixOptions struct {
 	*options
 	Fix
 	limitText, requestText string
+	keepRequest            bool
 	capabilities           render.Capabilities
 }
 
@@ -105,7 +106,9 @@ func (f *fixOptions) addFlags(c *cobra.Command) {
 	flags.StringVar(&f.limitText, "limit", "", "CPU limit to use instead of the recommended limit, such as 750m or 2. Needs neither the operator nor a cluster.")
 	flags.StringVar(&f.requestText, "request", "", "Change the CPU request instead of the limit. A value such as 400m needs neither the operator nor a cluster.")
 	flags.Lookup("request").NoOptDefVal = recommendedRequest
-	flags.BoolVar(&f.KeepRequest, "keep-request", false, "Raise only the limit of a Guaranteed pod, which then becomes Burstable.")
+	flags.BoolVar(&f.keepRequest, "keep-request", true, "Raise only the limit, so that the new pods need no more room. A Guaranteed pod becomes Burstable.")
+	flags.BoolVar(&f.NoKeepRequest, "no-keep-request", false, "Also raise a request that equals the limit, so that a Guaranteed pod stays Guaranteed. The nodes are not checked for room.")
+	c.MarkFlagsMutuallyExclusive("keep-request", "no-keep-request")
 	flags.BoolVar(&f.Write, "write", false, "Apply the change to the files.")
 	flags.BoolVar(&f.Shared, "shared", false, "Change the value where it is set, even in a base or a values file that other environments use.")
 	flags.StringVar(&f.Source.File, "file", "", "The only file that may change, such as one of several values files.")
@@ -163,6 +166,7 @@ func (f *fixOptions) parseCPUFlags() (err error) {
 		return err
 	}
 
+	f.NoKeepRequest = f.NoKeepRequest || !f.keepRequest
 	f.ForRequest = f.requestText != ""
 	if f.requestText != recommendedRequest {
 		f.Request, err = parseCPU("request", f.requestText)
@@ -174,8 +178,8 @@ func (f *fixOptions) parseCPUFlags() (err error) {
 	switch {
 	case f.Limit != nil && f.ForRequest:
 		return errors.New("--limit and --request can only be used one at a time")
-	case f.KeepRequest && f.ForRequest:
-		return errors.New("--keep-request and --request can only be used one at a time")
+	case f.NoKeepRequest && f.ForRequest:
+		return errors.New("--no-keep-request and --request can only be used one at a time")
 	case f.Limit != nil && f.Name == "":
 		return errors.New("--limit needs a workload and a source, such as: deployment/web ./overlays/prod")
 	case f.Request != nil && f.Name == "":

@@ -74,7 +74,6 @@ func (s *fixSelection) addRequest(ctx context.Context, c *manifest.Container, fo
 	}
 
 	target := fix.Target{ID: c.ID, Request: resource.NewMilliQuantity(request.MilliValue(), resource.DecimalSI)}
-	target.Fits = step.Command != "" || step.SourceCommand != ""
 	rendered := c.CPU(manifest.Requests)
 	if rendered != nil && rendered.Cmp(*request) > 0 {
 		return fmt.Errorf("the finding recommends %s and does not reflect the present request of %s yet", request, rendered)

@@ -340,7 +340,7 @@ func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Contai
 		return nil, errors.New("the finding is out of date. " + strings.TrimSuffix(checked.LimitHeadline(), "."))
 	}
 
-	target := &fix.Target{ID: c.ID, Limit: *limit, Fits: w.IsKnownToFit()}
+	target := &fix.Target{ID: c.ID, Limit: *limit, ExclusiveCPUs: w.HasExclusiveCPUs()}
 	if live != nil {
 		target.MatchesCluster, err = s.checkDrift(c, liveContainer(live, c.Container))
 		if err != nil {

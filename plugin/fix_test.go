@@ -1,8 +1,6 @@
 package plugin
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -129,13 +126,16 @@ func TestFixFollowsFindings(t *testing.T) {
 		{name: "evidence", text: web, line: ". -o markdown", objects: objects{tooLow("app", "750m")},
 			output: "- Throttled in 61% of CPU periods.\n- At a limit of 750m, throttling is predicted in 0.5% of CPU periods.\n"},
 
-		{name: "Guaranteed pod", text: guaranteed, objects: objects{tooLow("app", "750m")}, replaced: []string{"200m", "750m"}, output: "and the request from 200m to 750m"},
+		{name: "Guaranteed pod", text: guaranteed, objects: objects{tooLow("app", "750m")}, replaced: []string{"limits: {cpu: 200m", "limits: {cpu: 750m"}, output: "becomes Burstable"},
+		{name: "Guaranteed pod that stays so", text: guaranteed, line: "deploy/web . --write --no-keep-request", objects: objects{tooLow("app", "750m")},
+			replaced: []string{"200m", "750m"}, output: "Each pod then needs 750m of CPU"},
+		{name: "both choices for the request", text: guaranteed, line: "deploy/web . --write --keep-request --no-keep-request", output: "none of the others can be"},
 		{name: "Guaranteed pod that keeps its request", text: guaranteed, line: "deploy/web . --write --keep-request", objects: objects{tooLow("app", "750m")},
-			replaced: []string{"limits: {cpu: 200m", "limits: {cpu: 750m"}, output: "from Guaranteed to Burstable"},
+			replaced: []string{"limits: {cpu: 200m", "limits: {cpu: 750m"}, output: "becomes Burstable"},
 		{name: "Guaranteed by defaults", text: deploymentManifest("web", "{limits: {cpu: 200m, memory: 1Gi}}"), line: "deploy/web . --write --keep-request", objects: objects{tooLow("app", "750m")},
-			replaced: []string{"{cpu: 200m, memory: 1Gi}", "{cpu: 750m, memory: 1Gi}, requests: {cpu: 200m}"}, output: "from Guaranteed to Burstable"},
+			replaced: []string{"{cpu: 200m, memory: 1Gi}", "{cpu: 750m, memory: 1Gi}, requests: {cpu: 200m}"}, output: "becomes Burstable"},
 		{name: "a LimitRange forbids keeping the request", text: guaranteed, line: "deploy/web . --write --keep-request",
-			objects: objects{tooLow("app", "750m"), limitRange(corev1.LimitRangeItem{MaxLimitRequestRatio: cpu("2")})}, output: "LimitRange bounds"},
+			objects: objects{tooLow("app", "750m"), limitRange(corev1.LimitRangeItem{MaxLimitRequestRatio: cpu("2")})}, replaced: []string{"200m", "750m"}, output: "A LimitRange does not allow"},
 		{name: "the effective request stays", text: limitOnly, objects: objects{tooLow("app", "750m")}, replaced: []string{"{cpu: 200m}", "{cpu: 750m}, requests: {cpu: 200m}"}},
 		{name: "ratio of a LimitRange", text: web, objects: objects{tooLow("app", "800m"), limitRange(corev1.LimitRangeItem{MaxLimitRequestRatio: cpu("2")})}, replaced: []string{"200m", "800m", "100m", "400m"}},
 		{name: "maximum of a LimitRange", text: web, line: "deploy/web . --write --limit 2", objects: objects{limitRange(corev1.LimitRangeItem{Max: cpu("1")})}, output: "LimitRange bounds"},
@@ -152,7 +152,7 @@ func TestFixFollowsFindings(t *testing.T) {
 		{name: "allowed drift", text: web, live: strings.Replace(web, "200m", "300m", 1), line: "deploy/web . --write --limit 0.75 --allow-drift", replaced: []string{"200m", "750m"}, output: "Warning: For deployment/web"},
 		{name: "another memory limit", text: guaranteed, live: strings.ReplaceAll(guaranteed, "1Gi", "4Gi"), objects: objects{tooLow("app", "750m")}, output: "the rendered memory limit is 1Gi, but the limit in the cluster is 4Gi"},
 		{name: "another request", text: limitOnly, live: web, line: "deploy/web . --write --limit 1", output: "the rendered CPU request is none, but the request in the cluster is 100m"},
-		{name: "memory from a variable", text: strings.ReplaceAll(guaranteed, "1Gi", "'${MEMORY}'"), live: guaranteed, line: "deploy/web . --limit 1", output: "and the request from 200m to 1"},
+		{name: "memory from a variable", text: strings.ReplaceAll(guaranteed, "1Gi", "'${MEMORY}'"), live: guaranteed, line: "deploy/web . --limit 1", output: "Guaranteed pod becomes Burstable"},
 
 		{name: "pod-level limit", text: podLevel, objects: objects{tooLow("", "750m")}, replaced: []string{"300m", "750m"}, output: "deployment/web (pod): The CPU limit changes from 300m to 750m.\n"},
 		{name: "pod-level limit with --limit", text: podLevel, line: "deploy/web . --write --limit 750m", replaced: []string{"300m", "750m"}},
@@ -172,45 +172,6 @@ func TestFixFollowsFindings(t *testing.T) {
 			}
 			file, output := runFix(t, c.text, c.line, append(c.objects, deployed(t, c.live))...)
 			assert.Equal(t, strings.NewReplacer(c.replaced...).Replace(c.text), file, output)
-			assert.Contains(t, output, c.output)
-		})
-	}
-}
-
-func TestFixWithoutPermissionForNodes(t *testing.T) {
-	const (
-		refused   = "no permission to read nodes). To raise only the limit, add --keep-request."
-		unchecked = "It was not fully checked"
-		both      = "{limits: {cpu: 750m, memory: 1Gi}, requests: {cpu: 750m, memory: 1Gi}}"
-		onlyLimit = "{limits: {cpu: 750m, memory: 1Gi}, requests: {cpu: 200m, memory: 1Gi}}"
-		unchanged = "{limits: {cpu: 200m, memory: 1Gi}, requests: {cpu: 200m, memory: 1Gi}}"
-	)
-	forbidNodes := interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
-		if _, isNodes := list.(*corev1.NodeList); isNodes {
-			return apierrors.NewForbidden(corev1.Resource("nodes"), "", errors.New("no"))
-		}
-		return c.List(ctx, list, opts...)
-	}}
-
-	for name, c := range map[string]struct {
-		strategy, flags   string
-		operatorFoundRoom bool
-		resources, output string
-	}{
-		"the operator found room":    {"Recreate", "", true, both, unchecked},
-		"the operator found no room": {"Recreate", "", false, unchanged, refused},
-		"the request is kept":        {"Recreate", "--keep-request", false, onlyLimit, "Burstable"},
-		"the user's own limit":       {"Recreate", "--limit 750m", true, unchanged, refused},
-		"the old pod keeps running":  {"RollingUpdate", "--limit 750m", false, both, unchecked},
-	} {
-		t.Run(name, func(t *testing.T) {
-			text := deploymentManifest("web", unchanged) + "  strategy: {type: " + c.strategy + "}\n"
-			w := limitFinding("web", "app", v1alpha1.LimitTooLow, "750m")
-			w.Status.Patch = "kind: Deployment"
-			w.Status.Recommendations[0].KeepRequest = &v1alpha1.KeepRequest{Request: "200m", Required: !c.operatorFoundRoom}
-
-			file, output := runFixWith(t, forbidNodes, text, "deploy/web . --write "+c.flags, w, deployed(t, text))
-			assert.Contains(t, file, c.resources, output)
 			assert.Contains(t, output, c.output)
 		})
 	}

@@ -55,7 +55,7 @@ func TestEveryCommandHasTheContext(t *testing.T) {
 	w := webFinding(0)
 	r := &w.Status.Recommendations[0]
 	r.Reason = "For more, run `kubectl gossip show pod/web-0 -n shop`."
-	r.KeepRequest = &v1alpha1.KeepRequest{Request: "100m", Command: `kubectl patch deployment/web -n shop --patch '{"spec":{}}'`}
+	r.StayGuaranteed = &v1alpha1.StayGuaranteed{Command: `kubectl patch deployment/web -n shop --patch '{"spec":{}}'`}
 	c := installFindings(t, w)
 
 	for _, line := range []string{"list", "show deploy/db", "show deploy/web", "show deploy/web -o wide", "show deploy/web -o markdown", "show deploy/web -o json", "list -o json"} {

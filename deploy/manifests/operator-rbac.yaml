@@ -52,9 +52,9 @@ rules:
   - apiGroups: [autoscaling.k8s.io]
     resources: [verticalpodautoscalers]
     verbs: [list]
-  # To check that a namespace allows a recommended limit, and that a larger request fits on the nodes.
+  # To check that a namespace allows a recommended limit.
   - apiGroups: [""]
-    resources: [limitranges, resourcequotas, nodes]
+    resources: [limitranges, resourcequotas]
     verbs: [list]
   # To authenticate a request, and to check that its user may report findings or read pods.
   - apiGroups: [authentication.k8s.io]

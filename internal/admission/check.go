@@ -13,11 +13,9 @@ type Rejection struct {
 	By string
 	// Reason explains the rejection in a sentence that mentions that object.
 	Reason string
-	// Unknown is set if the pod may be acceptable, but something prevented the check.
-	Unknown error
 }
 
-// newRejection builds a sentence whose subject is the rejecting object, such as "Node worker-1".
+// newRejection builds a sentence whose subject is the rejecting object, such as "LimitRange small".
 func newRejection(by, format string, args ...any) *Rejection {
 	return &Rejection{By: by, Reason: by + " " + fmt.Sprintf(format, args...) + "."}
 }

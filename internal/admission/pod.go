@@ -1,6 +1,6 @@
 // Package admission predicts how Kubernetes treats the CPU and memory settings of a pod. It
-// computes the pod's defaults and QoS class, and whether validation, LimitRanges, ResourceQuotas
-// and the scheduler accept the pod.
+// computes the pod's defaults and QoS class, and whether validation, LimitRanges and
+// ResourceQuotas accept the pod. It does not predict whether a node has room for the pod.
 //
 // A dry run can't replace this package, for two reasons. The API server checks a pod template far
 // less strictly than it checks a pod, and the operator has no permission to create pods.
@@ -24,8 +24,6 @@ import (
 type Cluster struct {
 	LimitRanges []Range
 	Quotas      []corev1.ResourceQuota
-	// Placement returns where the new pods must fit. It is called only if a request grows, and may be nil.
-	Placement func() (Placement, error)
 }
 
 // Resources returns the resources that this package checks.

@@ -35,6 +35,7 @@ type Change struct {
 	PodLimit, PodRequest *int64
 
 	requestWanted bool // the request changes for its own sake, not because the limit requires it
+	keepsRequest  bool // only the limit rises, so a Guaranteed pod may become Burstable
 }
 
 // PodLevel reports whether the change of a container also needs a change of pod-level values. Such a

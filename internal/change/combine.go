@@ -1,12 +1,9 @@
 package change
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/yaml"
@@ -16,7 +13,7 @@ import (
 
 // CombineLimits returns one command for the results of [Change.Patch] about several containers of a workload,
 // so that the workload is rolled out once. It returns "" if a patch changes more than a container's limits,
-// because requests that were checked one by one may not fit on a node together.
+// because the requests were checked against ResourceQuotas only one by one.
 func CombineLimits(w Workload, patches []string) string {
 	var all specPatch
 	for _, text := range patches {
@@ -34,19 +31,6 @@ func CombineLimits(w Workload, patches []string) string {
 	}
 
 	return printable.Command("kubectl", "patch", w.Ref().String(), "-n", w.Namespace, "--patch", string(patch))
-}
-
-// CPURequestIn returns the CPU request that a result of [Change.Patch] for a workload of the given kind sets,
-// or 0. A container's request takes precedence over the pod-level request.
-func CPURequestIn(kind, patch string) int64 {
-	spec, _ := parsePatch(kind, patch)
-	text := spec.Resources.Requests[corev1.ResourceCPU]
-	for _, c := range slices.Concat(spec.Containers, spec.InitContainers) {
-		text = cmp.Or(c.Resources.Requests[corev1.ResourceCPU], text)
-	}
-
-	request, _ := resource.ParseQuantity(text) // An error leaves the quantity at 0.
-	return request.MilliValue()
 }
 
 // parsePatch returns the pod spec in a result of [Change.Patch] for a workload of the given kind.

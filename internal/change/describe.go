@@ -21,6 +21,8 @@ func (p *Planner) describeConsequences(c Change, after *corev1.PodSpec) []string
 	newRequest := admission.Amount(p.targetResources(after).Requests, name)
 
 	switch {
+	case p.BecomesBurstable(c):
+		notes = append(notes, p.describeBurstable(c))
 	case c.requestWanted && c.Limit == nil: // The new request is the subject of the change, not a consequence.
 	case newRequest > oldRequest:
 		notes = append(notes, fmt.Sprintf("The %s request grows from %s to %s%s.",
@@ -28,6 +30,10 @@ func (p *Planner) describeConsequences(c Change, after *corev1.PodSpec) []string
 	case newRequest < oldRequest:
 		notes = append(notes, fmt.Sprintf("The %s request shrinks from %s to %s%s.",
 			noun, c.formatAmount(oldRequest), c.formatAmount(newRequest), p.explainRequestChange(c, newRequest)))
+	}
+
+	if p.mayLoseExclusiveCPUs(c) {
+		notes = append(notes, "If the container has exclusive CPUs, it loses them, because the new limit is not a whole number.")
 	}
 
 	if _, limitWasOffered := p.offeredLimits[name]; limitWasOffered && c.Limit != nil {
@@ -48,6 +54,45 @@ func (p *Planner) describeConsequences(c Change, after *corev1.PodSpec) []string
 	}
 
 	return notes
+}
+
+// describeBurstable says that a change makes a Guaranteed pod Burstable.
+func (p *Planner) describeBurstable(c Change) string {
+	consequence := "can be evicted earlier"
+	for container := range admission.Running(p.before) {
+		// Any container of the pod may be pinned, and only a container with whole CPUs can be.
+		if cpu := admission.Amount(container.Resources.Limits, corev1.ResourceCPU); cpu > 0 && cpu%1000 == 0 {
+			consequence = "can be evicted earlier, and loses any exclusive CPUs"
+		}
+	}
+
+	_, request := p.Present(c.Resource)
+	return fmt.Sprintf("The %s request stays %s, so the Guaranteed pod becomes Burstable, which %s.", c.resourceNoun(), c.formatAmount(request), consequence)
+}
+
+// mayLoseExclusiveCPUs reports whether a container of a pod that stays Guaranteed goes from whole CPUs to a fraction.
+// Only the findings of throttled pods show whether a container is pinned.
+func (p *Planner) mayLoseExclusiveCPUs(c Change) bool {
+	present, _ := p.Present(corev1.ResourceCPU)
+	becomesFraction := c.Resource == corev1.ResourceCPU && c.Limit != nil && present%1000 == 0 && *c.Limit%1000 != 0
+
+	return becomesFraction && c.Container != "" && !p.Pods.InPlace && p.Guaranteed() && !c.keepsRequest
+}
+
+// warnAboutRoom returns the warning for a change that raises the pods' requests, or "".
+func (p *Planner) warnAboutRoom(c Change) string {
+	request := p.PodRequestAfter(c)
+	if p.Pods.InPlace || request <= p.PodRequest(c.Resource) { // A pod keeps running if its node has no room for a resize.
+		return ""
+	}
+
+	return NeedsRoom(c.Resource, request)
+}
+
+// NeedsRoom returns the warning for new pods that request the given amount, which is more than the old pods request.
+func NeedsRoom(name corev1.ResourceName, request int64) string {
+	return fmt.Sprintf("Each pod then needs %s of %s on its node, and kernel-gossip did not check the nodes. Without that room, a new pod stays Pending or preempts other pods.",
+		admission.Format(name, request), admission.Noun(name))
 }
 
 // describePodLevel describes how the change of a container relates to the pod-level resources.
@@ -92,12 +137,35 @@ func (p *Planner) explainRequestChange(c Change, request int64) string {
 	case c.Limit == nil || limitWasOffered || c.requestWanted:
 		return ""
 	case p.Guaranteed() && request == *c.Limit:
-		return ", so that the pod keeps the QoS class Guaranteed"
+		return ", so that the pod keeps the QoS class Guaranteed" + p.explainStayingGuaranteed(c)
 	case request < presentRequest:
 		return ", because a request can't exceed the limit"
+	case request == *c.Limit && !p.ratioNeedsHigherRequest(c):
+		return ""
 	}
 
 	return ", because a LimitRange bounds the ratio of limit to request"
+}
+
+// explainStayingGuaranteed returns a clause that says why a Guaranteed pod can't keep its request, or "".
+func (p *Planner) explainStayingGuaranteed(c Change) string {
+	switch {
+	case p.hasExclusiveCPUs():
+		return ", which its exclusive CPUs require"
+	case p.ratioNeedsHigherRequest(c):
+		return ". A LimitRange does not allow this limit with the old request"
+	}
+
+	return ""
+}
+
+// ratioNeedsHigherRequest reports whether a LimitRange rejects the limit of a change with the present request.
+func (p *Planner) ratioNeedsHigherRequest(c Change) bool {
+	_, request := p.Present(c.Resource)
+	c.Request = &request
+	c.PodRequest = nil
+
+	return p.Cluster.MissingRequest(p.specAfter(c), p.Container, c.Resource) > 0
 }
 
 // ReservesNothing explains a higher CPU limit for which [Planner.KeepsRequests] is true.

@@ -3,7 +3,6 @@ package change
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"sort"
 
@@ -28,6 +27,8 @@ type Target struct {
 	Observed corev1.ResourceRequirements
 	Pods     admission.Pods
 	Cluster  admission.Cluster
+	// ExclusiveCPUs reports that the container is pinned to as many CPUs as its limit.
+	ExclusiveCPUs bool
 }
 
 // Options restrict a plan.
@@ -35,8 +36,9 @@ type Options struct {
 	// Exact allows only the wanted value. Without Exact, the plan falls back to the closest allowed
 	// value if a LimitRange or a ResourceQuota rejects the wanted value.
 	Exact bool
-	// KeepRequest forbids lowering the request. A limit is then lowered only as far as the request.
-	KeepRequest bool
+	// RequestFollows raises a request that equals the limit together with that limit, so that a Guaranteed pod
+	// stays Guaranteed.
+	RequestFollows bool
 }
 
 // Plan is a change, together with the information that the user needs before applying it.
@@ -48,8 +50,8 @@ type Plan struct {
 	Capped bool
 	// Obstacle says why the change must not be applied. It is empty if the change is safe.
 	Obstacle string
-	// Misfit is set if the obstacle is that a larger request is not known to fit on the nodes.
-	Misfit *admission.Rejection
+	// Warning says how much room the new pods need. It is empty unless the change raises their requests.
+	Warning string
 	// Notes are sentences about consequences other than the new value.
 	Notes []string
 	// Summary states which fields change and which keep their values.
@@ -115,11 +117,6 @@ func (p *Planner) PodRequestAfter(c Change) int64 {
 	return admission.Amount(admission.Requests(p.specAfter(c)), c.Resource)
 }
 
-// Claims returns how much more the pods would reserve on each node after a change, by the node's name.
-func (p *Planner) Claims(c Change) map[string]int64 {
-	return p.Cluster.Claims(p.before, p.specAfter(c), c.Resource)
-}
-
 // Autoscaled returns the request that a HorizontalPodAutoscaler's percentage refers to, before and
 // after a change. If wholePod is false, the autoscaler looks only at the target's container.
 func (p *Planner) Autoscaled(c Change, wholePod bool) (from, to int64) {
@@ -136,10 +133,10 @@ func (p *Planner) Autoscaled(c Change, wholePod bool) (from, to int64) {
 // Guaranteed reports whether the pod has the QoS class Guaranteed.
 func (p *Planner) Guaranteed() bool { return admission.QOS(p.before) == corev1.PodQOSGuaranteed }
 
-// Limit plans a new limit. The request is changed only if the QoS class, the new limit or a
-// LimitRange requires it.
+// Limit plans a new limit. A higher limit keeps the request, so that the new pods fit wherever the old pods do.
+// The request rises only if a LimitRange, exclusive CPUs, an in-place resize or the options require that.
 func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
-	presentLimit, presentRequest := p.Present(name)
+	presentLimit, _ := p.Present(name)
 	if obstacle := p.explainWrongLevel(name, want); obstacle != "" {
 		return Plan{Change: p.newChange(name), Value: want, Obstacle: obstacle}
 	}
@@ -147,23 +144,15 @@ func (p *Planner) Limit(name corev1.ResourceName, want int64, o Options) Plan {
 	var notes []string
 	step := stepOf(name)
 
-	// The static CPU manager gives no exclusive cores for a pod-level limit.
-	hasWholeCPUs := name == corev1.ResourceCPU && presentLimit > 0 && presentLimit%1000 == 0
-	mayHaveExclusiveCores := hasWholeCPUs && p.Container != "" && p.Guaranteed()
-	if mayHaveExclusiveCores {
+	if name == corev1.ResourceCPU && p.hasExclusiveCPUs() {
 		step = 1000
-		if whole := WholeCPUs(presentLimit, want); whole != want {
+		if whole := WholeCPUs(want); whole != want {
 			want = whole
 			notes = append(notes, WholeCPUsNote)
 		}
 	}
 
-	if o.KeepRequest && want < presentRequest {
-		want = presentRequest
-		notes = append(notes, "The container already waits for a CPU, so its request is kept. The limit can't be lower than the request.")
-	}
-
-	plan := p.planClosestAllowed(want, presentLimit, step, o, func(value int64) Change { return p.withLimit(name, value) })
+	plan := p.planClosestAllowed(want, presentLimit, step, o, func(value int64) Change { return p.withLimit(name, value, o) })
 	plan.Value = *plan.Limit
 	plan.Notes = append(notes, plan.Notes...)
 	return plan
@@ -182,23 +171,34 @@ func (p *Planner) LimitWithRequest(name corev1.ResourceName, limit, request int6
 	return plan
 }
 
-// LimitAsBurstable plans exactly the given limit for a Guaranteed pod, and keeps the request. The pod
-// becomes Burstable. The plan is an alternative to the offered plans, so it ignores them.
-func (p *Planner) LimitAsBurstable(name corev1.ResourceName, limit int64) Plan {
-	other := NewPlanner(p.Target)
-	other.mayChangeQOSClass = true
-	_, request := p.Present(name)
-	return other.LimitWithRequest(name, limit, request)
+// LimitAsGuaranteed plans the alternative to a plan that makes the pod Burstable. The alternative sets the same limit,
+// and raises the request too. It ignores the offered plans. The result is false if there is no such alternative.
+func (p *Planner) LimitAsGuaranteed(first Plan) (Plan, bool) {
+	if !p.BecomesBurstable(first.Change) {
+		return Plan{}, false
+	}
+
+	plan := NewPlanner(p.Target).Limit(first.Resource, first.Value, Options{Exact: true, RequestFollows: true})
+	return plan, plan.Obstacle == "" && !plan.PodLevel()
 }
 
-// WholeCPUs rounds a wanted limit to whole CPUs. Use it for a Guaranteed container whose present
-// limit is a whole number of CPUs.
-func WholeCPUs(_, want int64) int64 {
-	return 1000 * int64(math.Ceil(float64(want)/1000))
+// BecomesBurstable reports whether a change makes a Guaranteed pod Burstable.
+func (p *Planner) BecomesBurstable(c Change) bool {
+	return c.keepsRequest && p.Guaranteed() && admission.QOS(p.specAfter(c)) == corev1.PodQOSBurstable
 }
+
+// hasExclusiveCPUs reports whether the container has CPUs that the kubelet grants only to a Guaranteed pod, and only
+// for a whole number of CPUs.
+func (p *Planner) hasExclusiveCPUs() bool {
+	present, _ := p.Present(corev1.ResourceCPU)
+	return p.ExclusiveCPUs && p.Container != "" && p.Guaranteed() && present%1000 == 0
+}
+
+// WholeCPUs rounds millicores up to whole CPUs.
+func WholeCPUs(millicores int64) int64 { return (millicores + 999) / 1000 * 1000 }
 
 // WholeCPUsNote explains why a limit is rounded to whole CPUs.
-const WholeCPUsNote = "The limit stays a whole number of CPUs, so that the Guaranteed pod keeps its exclusive cores under the static CPU manager."
+const WholeCPUsNote = "The limit stays a whole number of CPUs, so that the container keeps its exclusive CPUs."
 
 // Request plans a new request, which never exceeds the limit. If the request is valid only together
 // with a limit that was offered before, the change includes that limit.
@@ -260,14 +260,7 @@ func (p *Planner) planClosestAllowed(want, present, step int64, o Options, chang
 	}
 
 	after := p.specAfter(plan.Change)
-
-	// If the pod does not fit on a node, don't fall back to the largest request that fits. Such a
-	// request would leave the node no room for anything else.
-	plan.Misfit = p.checkFit(plan.Change)
-	if plan.Misfit != nil {
-		plan.Obstacle = plan.Misfit.Reason
-	}
-
+	plan.Warning = p.warnAboutRoom(plan.Change)
 	plan.Notes = append(plan.Notes, p.describeConsequences(plan.Change, after)...)
 	plan.Summary = p.summarizeChange(plan.Change, after)
 	return plan
@@ -300,11 +293,25 @@ func findClosestAccepted(want, present, step int64, accepted func(int64) bool) (
 
 // withLimit returns the change that sets a limit, including any change of the request that the
 // limit requires.
-func (p *Planner) withLimit(name corev1.ResourceName, newLimit int64) Change {
-	_, presentRequest := p.Present(name)
+func (p *Planner) withLimit(name corev1.ResourceName, newLimit int64, o Options) Change {
+	presentLimit, presentRequest := p.Present(name)
 	c := p.buildChange(name, &newLimit, min(presentRequest, newLimit))
-	if p.Guaranteed() && p.changesQOSClass(c) {
-		return p.buildChange(name, &newLimit, newLimit) // The request follows the limit, so the pod stays Guaranteed.
+
+	// Kubernetes rejects a resize that changes the QoS class.
+	mustStayGuaranteed := o.RequestFollows || p.Pods.InPlace || p.hasExclusiveCPUs()
+	if p.Guaranteed() && newLimit > presentLimit && !mustStayGuaranteed {
+		kept := c
+		kept.keepsRequest = true
+		kept.PodRequest = nil
+		if p.Cluster.MissingRequest(p.specAfter(kept), p.Container, name) == 0 {
+			return kept
+		}
+	}
+
+	keepsGuaranteed := p.Guaranteed() && p.changesQOSClass(c)
+	followsOnRequest := o.RequestFollows && presentRequest == presentLimit && p.Spec.Resources == nil
+	if keepsGuaranteed || followsOnRequest {
+		return p.buildChange(name, &newLimit, newLimit)
 	}
 
 	// A LimitRange's maxLimitRequestRatio may require a higher request. Memory is rounded up to whole Mi.
@@ -449,21 +456,15 @@ func (p *Planner) checkAdmission(c Change) *admission.Rejection {
 	return p.admitBefore137(c)
 }
 
-// checkFit returns why the pods are not known to fit on the nodes after a change, alone or with offered changes.
-func (p *Planner) checkFit(c Change) *admission.Rejection {
-	for _, spec := range p.possibleSpecs {
-		if rejected := p.Cluster.Schedule(p.before, p.effectiveSpec(c.Apply(spec)), c.Resource); rejected != nil {
-			return rejected
-		}
-	}
-	return nil
-}
-
-// changesQOSClass reports whether a change, alone or with offered changes, gives the pod another QoS
+// changesQOSClass reports whether a change, alone or after offered changes, gives the pod another QoS
 // class although that is forbidden.
 func (p *Planner) changesQOSClass(c Change) bool {
-	return !p.mayChangeQOSClass && slices.ContainsFunc(p.possibleSpecs, func(spec *corev1.PodSpec) bool {
-		return admission.QOS(p.effectiveSpec(c.Apply(spec))) != admission.QOS(p.before)
+	if p.mayChangeQOSClass || c.keepsRequest {
+		return false
+	}
+
+	return slices.ContainsFunc(p.possibleSpecs, func(spec *corev1.PodSpec) bool {
+		return admission.QOS(p.effectiveSpec(c.Apply(spec))) != admission.QOS(p.effectiveSpec(spec))
 	})
 }
 

@@ -71,8 +71,8 @@ func (p *Planner) admitBefore137(c Change) *admission.Rejection {
 
 		requestStays := request(legacyAfter) == request(legacyBefore) && request(afterSince137) == request(p.before)
 		versionsAgree := request(legacyAfter) == request(afterSince137) && request(legacyBefore) == request(p.before)
-		keepsClass := admission.QOS(legacyAfter) == admission.QOS(legacyBefore)
-		sameEffect := (requestStays || versionsAgree) && keepsClass
+		keepsClass := admission.QOS(legacyAfter) == admission.QOS(p.Cluster.DefaultBefore137(spec, p.Injected))
+		sameEffect := (requestStays || versionsAgree) && (keepsClass || c.keepsRequest)
 		if !sameEffect || admission.Validate(legacyAfter) != nil {
 			return &admission.Rejection{Reason: "The effect on the pod's request and QoS class depends on the version of Kubernetes. " +
 				"First copy the requests and limits in spec.resources from a running pod to the template."}

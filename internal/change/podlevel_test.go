@@ -42,6 +42,9 @@ func TestPodLevelResources(t *testing.T) {
 		"Guaranteed": {
 			spec: "resources: {limits: {cpu: 2, memory: 1Gi}}, " + bare, resources: `{"limits":{"cpu":"800m"},"requests":{"cpu":"800m"}}`, says: "keeps the QoS class Guaranteed",
 		},
+		"Guaranteed, and a higher limit": {
+			spec: "resources: {limits: {cpu: 200m, memory: 1Gi}}, " + bare, resources: `{"limits":{"cpu":"800m"},"requests":{"cpu":"200m"}}`, says: "becomes Burstable",
+		},
 		"capped by a LimitRange": {
 			spec: "resources: {limits: {cpu: 150m}, requests: {cpu: 20m}}, " + bare, limitRange: "{type: Pod, max: {cpu: 600m}}", resources: `{"limits":{"cpu":"600m"}}`,
 		},

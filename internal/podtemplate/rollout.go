@@ -145,15 +145,6 @@ func (r Rollout) Pods() admission.Pods {
 	return admission.Pods{Replicas: r.Replicas, Surge: r.surge}
 }
 
-// EndsPodsFirst reports whether a pod may be terminated before its replacement runs. A replacement that
-// fits on no node then costs a running pod. An unknown strategy counts as such a strategy.
-func (r Rollout) EndsPodsFirst() bool {
-	replacesPods := r.Replicas > 0 && r.Kind != "CronJob" && r.Kind != "Job"
-	waitsForReplacement := r.surge > 0 && r.unavailable == 0
-
-	return replacesPods && !waitsForReplacement
-}
-
 const (
 	byStrategy      = "The pods are replaced according to the workload's update strategy."
 	byRollingUpdate = "A rolling update replaces the pods, "

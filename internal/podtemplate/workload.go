@@ -1,5 +1,5 @@
 // Package podtemplate reads the cluster objects that determine whether and where a container's
-// resources can be changed. These objects are the workload, its pods and their nodes, its manager,
+// resources can be changed. These objects are the workload, its pods, its manager,
 // autoscalers, LimitRanges and ResourceQuotas.
 package podtemplate
 
@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -33,8 +32,6 @@ type Workload struct {
 	Reference *metav1.OwnerReference
 	// Target is nil if the template is unknown or does not have the container.
 	Target *change.Target
-	// Placement returns where a larger request must fit. Unlike Target, it is also known without a template. It may be nil.
-	Placement func() (admission.Placement, error)
 	// Lacks reports that the template does not have the container. For the empty container name, it
 	// reports that the template has no pod-level CPU limit.
 	Lacks    bool
@@ -104,13 +101,13 @@ func APIVersion(kind string) string {
 
 // Read returns the information about one container of a workload. The empty container name stands
 // for the pod-level resources. The last argument is the observed number of pods, or 0 if that
-// number is unknown. The result keeps ctx and reads nodes on demand, so use the result before ctx ends.
+// number is unknown.
 func (r *Reader) Read(ctx context.Context, id change.Workload, container string, replicas int64) (Workload, error) {
 	if APIVersion(id.Kind) == "" {
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
 
-	w := Workload{Rollout: Rollout{Kind: id.Kind, Replicas: max(1, replicas)}, Placement: r.placeWithoutTemplate(ctx, id)}
+	w := Workload{Rollout: Rollout{Kind: id.Kind, Replicas: max(1, replicas)}}
 	object, err := r.getObject(ctx, id)
 	switch {
 	case apierrors.IsNotFound(err) && r.isCustom(ctx, id):
@@ -162,10 +159,6 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	cluster, clusterErr := r.readNamespacePolicies(ctx, id.Namespace)
 	w.Unknown = cmp.Or(w.Unknown, clusterErr, podsErr)
 	w.Target = &change.Target{Spec: &template.Spec, Container: container, Pods: w.Rollout.Pods(), Cluster: cluster}
-	w.Placement = sync.OnceValues(func() (admission.Placement, error) {
-		return r.place(ctx, replacement{rollout: w.Rollout, spec: &template.Spec, pods: pods, hasAllPods: complete, podsErr: podsErr})
-	})
-	w.Target.Cluster.Placement = w.Placement
 	if len(pods) > 0 {
 		copyAdmissionChanges(w.Target, &pods[0].Spec) // adds injected sidecars and the like to the template
 	}
@@ -198,12 +191,11 @@ func (r *Reader) readCustom(ctx context.Context, id change.Workload, container s
 	running, pod := r.findRunning(ctx, id, container)
 	id.Kind = cmp.Or(pod.Owner.Kind, id.Kind) // The caller may know the kind only in lower case.
 	w := Workload{
-		Rollout:   Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
-		Custom:    true,
-		Replicas:  running,
-		Limited:   pod.limitedContainers(),
-		Manager:   pod.generator,
-		Placement: r.placeWithoutTemplate(ctx, id),
+		Rollout:  Rollout{Kind: id.Kind, Replicas: max(1, replicas)},
+		Custom:   true,
+		Replicas: running,
+		Limited:  pod.limitedContainers(),
+		Manager:  pod.generator,
 	}
 
 	// An error is ignored, because a custom workload gets no command anyway.
@@ -215,7 +207,6 @@ func (r *Reader) readCustom(ctx context.Context, id change.Workload, container s
 // not be read.
 func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string) (change.Target, error) {
 	cluster, err := r.readNamespacePolicies(ctx, pod.Namespace)
-	cluster.Placement = sync.OnceValues(func() (admission.Placement, error) { return r.placeResize(ctx, pod) })
 
 	return change.Target{
 		Spec:      &pod.Spec,

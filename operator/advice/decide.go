@@ -225,18 +225,16 @@ func countersOf(v cpuStats) limit.Counters {
 	return c
 }
 
-// keepWholeCPUs rounds the limit of a Guaranteed container that may have exclusive CPUs.
+// keepWholeCPUs rounds the limit of a container that has exclusive CPUs.
 // The kubelet's static CPU manager policy grants exclusive CPUs only for a whole number of CPUs.
 func (f *Finding) keepWholeCPUs(d decision) decision {
 	e := &f.Evidence
-	hasWholeCPUs := e.CPULimitCores != nil && limit.IsWhole(*e.CPULimitCores)
-	mayHaveExclusiveCPUs := hasWholeCPUs && e.PodLimit == nil && e.QOSClass == string(corev1.PodQOSGuaranteed)
-	if d.Millicores == 0 || !mayHaveExclusiveCPUs {
+	if d.Millicores == 0 || !e.ExclusiveCPUs || e.CPULimitCores == nil {
 		return d
 	}
 
 	currentMilli := limit.Millicores(*e.CPULimitCores)
-	wholeMilli := change.WholeCPUs(currentMilli, d.Millicores)
+	wholeMilli := change.WholeCPUs(d.Millicores)
 	if wholeMilli == currentMilli {
 		return decision{origin: currentLimitSuffices, roundedToWholeCPUs: true}
 	}

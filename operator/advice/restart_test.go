@@ -137,25 +137,13 @@ func TestRestartWithoutAFailedProbe(t *testing.T) {
 	}
 }
 
-func TestRestartAdviceKeepsWholeCPUs(t *testing.T) {
+func TestAThrottledGuaranteedContainerIsNotRoundedToWholeCPUs(t *testing.T) {
 	throttled := values{"exit_code": 137, "probe_timeout_seconds": 1, "probe_failures": 3, "probe_killed": 1, "stopped_percent": 87}
-	for name, c := range map[string]struct {
-		values  values
-		value   string
-		rounded bool
-	}{
-		"a fraction":    {values{"guaranteed": 1, "cpu_limit": 2, "recommended_cpu_limit": 2.6}, "3000m", true},
-		"no whole CPUs": {values{"guaranteed": 1, "cpu_limit": 0.5, "recommended_cpu_limit": 1.1}, "1100m", false},
-		"Burstable":     {values{"cpu_limit": 1, "recommended_cpu_limit": 2.1}, "2100m", false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			a := restartWith(merged(throttled, c.values), nil)
-			require.Len(t, a.Recommendations, 1)
-			assert.Equal(t, c.value, a.Recommendations[0].SuggestedValue)
-			assert.Contains(t, a.Insights[0], "raise the CPU limit.")
-			assert.Equal(t, c.rounded, strings.Contains(a.Recommendations[0].Reason, "whole number of CPUs"))
-		})
-	}
+
+	a := restartWith(merged(throttled, values{"guaranteed": 1, "cpu_limit": 2, "recommended_cpu_limit": 2.6}), nil)
+
+	require.Len(t, a.Recommendations, 1)
+	assert.Equal(t, "2600m", a.Recommendations[0].SuggestedValue)
 }
 
 func TestExitAfterThrottling(t *testing.T) {

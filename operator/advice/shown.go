@@ -17,8 +17,8 @@ func DropCommands(all []Recommendation) {
 		r.Command = ""
 		r.Effect = ""
 		r.SourceCommand = ""
-		if r.KeepRequest != nil {
-			r.KeepRequest.Command = ""
+		if r.StayGuaranteed != nil {
+			r.StayGuaranteed.Command = ""
 		}
 	}
 }

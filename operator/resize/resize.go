@@ -351,7 +351,7 @@ func raiseWithinBounds(cfg Config, in Input) Decision {
 	needsWholeCPUs := in.Container.Guaranteed && current%1000 == 0
 	if needsWholeCPUs {
 		highestWhole := highest / 1000 * 1000
-		next = min(change.WholeCPUs(current, in.Target), highestWhole)
+		next = min(change.WholeCPUs(in.Target), highestWhole)
 	}
 
 	switch {

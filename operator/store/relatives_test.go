@@ -35,37 +35,9 @@ func TestRequestStepConsidersTheAutoscalersOfRelatives(t *testing.T) {
 			hpa := `{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: h}, spec: {scaleTargetRef: {kind: ` + c.target + `, name: gateway},
 				metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 80}}}]}}`
 
-			r := clusterWith(t, append(c.objects, hpa, node("small", "8")), "", nil).firstAdvice(waitingFor("web-0", event.WaitGroups{PodsPercent: 90}))
+			r := clusterWith(t, append(c.objects, hpa), "", nil).firstAdvice(waitingFor("web-0", event.WaitGroups{PodsPercent: 90}))
 
 			assert.Equal(t, c.counts, strings.Contains(r.Reason, "averageValue: 80m"), r.Reason)
-		})
-	}
-}
-
-func TestRequestStepOfADaemonSetMustFitEveryNode(t *testing.T) {
-	spec := app("{requests: {cpu: 100m}}")
-	for name, c := range map[string]struct {
-		nodes                 int
-		reserved, flags, says string
-	}{
-		"room everywhere":          {50, "1", "--requests=cpu=400m", ""},
-		"the largest node is full": {8, "8750m", "", "Node n7 has 9000m"},
-		"too many nodes":           {51, "1", "", "more than 50 nodes"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			objects := []string{
-				"{apiVersion: apps/v1, kind: DaemonSet, metadata: {name: web}, spec: {template: {spec: {" + spec + "}}}}",
-				"{apiVersion: v1, kind: Pod, metadata: {name: neighbor}, spec: {nodeName: n7, " + app("{requests: {cpu: "+c.reserved+"}}") + "}}",
-			}
-			for i := range c.nodes {
-				const pod = "{apiVersion: v1, kind: Pod, metadata: {name: web-%d, ownerReferences: [{kind: DaemonSet, name: web, controller: true}]}, spec: {nodeName: n%[1]d, %s}}"
-				objects = append(objects, node(fmt.Sprint("n", i), fmt.Sprint(2+i)), fmt.Sprintf(pod, i, spec))
-			}
-
-			r := clusterWith(t, objects, "", nil).firstAdvice(waitingFor("web-0", event.WaitGroups{PodsPercent: 90}))
-
-			assert.Equal(t, c.flags, flagsOf(r))
-			assert.Contains(t, r.Reason, c.says)
 		})
 	}
 }

@@ -43,7 +43,7 @@ func TestRequestStep(t *testing.T) {
 			metrics: [{type: Resource, resource: {name: cpu, target: {type: Utilization, averageUtilization: 70}}}]}}`
 	)
 	deployed := func(resources string, more ...string) []string {
-		return append(more, web(app(resources)), podOfWeb(app(resources), ""), node("small", "8"))
+		return append(more, web(app(resources)), podOfWeb(app(resources), ""))
 	}
 	for _, c := range []struct {
 		name                string
@@ -55,12 +55,12 @@ func TestRequestStep(t *testing.T) {
 		{name: "a step", objects: deployed(small), action: advice.RaiseCPURequest, value: "400m", command: "kubectl set resources deployment/web -n shop -c app --requests=cpu=400m",
 			text: "The request is 100m now. This request is a step to try, not a measured need. Other pods get less CPU while the node is busy. The workload will reserve 1.2 more cores in total, for 4 pods."},
 		{name: "no request", objects: deployed("{}"), action: advice.RaiseCPURequest, value: "100m", text: "from BestEffort to Burstable", command: "kubectl set resources deployment/web -n shop -c app --requests=cpu=100m"},
-		{name: "Helm", objects: []string{webWith(app("{}"), helm, ""), podOfWeb(app("{}"), ""), node("small", "8")}, action: advice.RaiseCPURequest, value: "100m",
+		{name: "Helm", objects: []string{webWith(app("{}"), helm, ""), podOfWeb(app("{}"), "")}, action: advice.RaiseCPURequest, value: "100m",
 			text: "`kubectl gossip fix deployment/web -n shop -c app --request 100m -- helm template shop CHART -f VALUES`"},
 		{name: "a HorizontalPodAutoscaler", objects: deployed(small, hpa), action: advice.RaiseCPURequest, value: "400m", text: "with averageValue: 70m"},
 		{name: "an idle HorizontalPodAutoscaler", objects: deployed("{}", hpa), action: advice.RaiseCPURequest, value: "100m", text: "would activate it at 70m"},
 		{name: "a full quota", objects: deployed(small, resourceQuota("requests.cpu", "700m", "400m", "")), action: advice.SpreadLoad, text: "ResourceQuota team"},
-		{name: "a small node", objects: []string{web(app(small)), podOfWeb(app(small), ""), node("small", "300m")}, action: advice.ReviewResourceRequests, text: "400m is not recommended yet"},
+		{name: "the nodes are not checked", objects: deployed(small), action: advice.RaiseCPURequest, value: "400m", command: "kubectl set resources deployment/web -n shop -c app --requests=cpu=400m", text: "did not check the nodes"},
 		{name: "a VerticalPodAutoscaler", objects: deployed(small, vertical("")), action: advice.ReviewResourceRequests, text: "minAllowed"},
 		{name: "Guaranteed", objects: deployed("{limits: {cpu: 100m, memory: 1Gi}, requests: {cpu: 100m, memory: 1Gi}}"), action: advice.SpreadLoad, text: "Guaranteed"},
 		{name: "a large request", objects: deployed("{requests: {cpu: 400m}}"), action: advice.SpreadLoad, text: "already requests 400m"},

@@ -38,6 +38,7 @@ func (s *storage) readCluster(ctx context.Context, r workload.Report, old *v1alp
 	t := workload.TemplateOf(w)
 	t.MemoryFloorBytes = s.opts.MemoryFloorBytes
 	t.Starved = pods.starved
+	t.ExclusiveCPUs = pods.exclusiveCPUs
 	replicas, err := s.joinReplicas(ctx, finding.Container{Workload: r.Ref(), Name: r.Container}, w.Replicas.Pods, pods.limits)
 
 	return t, replicas, err

@@ -19,7 +19,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -48,10 +47,6 @@ func resourceQuota(key, hard, used, spec string) string {
 	return fmt.Sprintf("{apiVersion: v1, kind: ResourceQuota, metadata: {name: team}, spec: {%s}, status: {hard: {%s: '%s'}, used: {%[2]s: '%[4]s'}}}", spec, key, hard, used)
 }
 
-func node(name, cpu string) string {
-	return fmt.Sprintf("{apiVersion: v1, kind: Node, metadata: {name: %s}, status: {allocatable: {cpu: '%s', memory: 2Gi}}}", name, cpu)
-}
-
 // podOfWeb returns a pod of the Deployment on the node "small".
 func podOfWeb(spec, status string) string {
 	return `{apiVersion: v1, kind: Pod, metadata: {name: web-0, labels: {pod-template-hash: abc}, ownerReferences: [{kind: ReplicaSet, name: web-abc, controller: true}]},
@@ -70,9 +65,7 @@ func clusterWith(t *testing.T, objects []string, unreadable string, err error) *
 	for _, text := range objects {
 		u := &unstructured.Unstructured{}
 		require.NoError(t, yaml.Unmarshal([]byte(strings.ReplaceAll(text, "\t", " ")), u), text)
-		if u.GetKind() != "Node" {
-			u.SetNamespace("shop")
-		}
+		u.SetNamespace("shop")
 		all = append(all, u)
 	}
 	return inCluster(t, interceptor.Funcs{List: func(ctx context.Context, c client.WithWatch, list client.ObjectList, opts ...client.ListOption) error {
@@ -128,13 +121,15 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"a missing container": {objects: []string{web("containers: [{name: main}]")}, says: "has no container app"},
 		"a limit that is already in the template": {objects: []string{web(app("{limits: {cpu: 2}}"))}, says: "already has a CPU limit of 2000m"},
 
-		"Guaranteed":                               {objects: []string{web(app(guaranteed))}, flags: both, says: "reserve 2.8 more cores in total, for 4 pods"},
+		"Guaranteed":                               {objects: []string{web(app(guaranteed))}, flags: limit, says: "The CPU request stays 500m, so the Guaranteed pod becomes Burstable"},
+		"Guaranteed, with a ratio":                 {objects: []string{web(app(guaranteed)), limitRange("{type: Container, maxLimitRequestRatio: {cpu: 2}}")}, flags: both, says: "did not check the nodes"},
+		"Guaranteed, with a quota of requests":     {objects: []string{web(app(guaranteed)), resourceQuota("requests.cpu", "4", "2", "")}, flags: limit},
 		"a limit alone":                            {objects: []string{web(app("{limits: {cpu: 500m}}"))}, flags: limit + " --requests=cpu=500m", says: "The request stays 500m"},
 		"default resources":                        {objects: []string{web(app("{}")), limitRange("{type: Container, default: {cpu: 500m}, defaultRequest: {cpu: 50m}}")}, flags: limit + " --requests=cpu=50m"},
-		"Guaranteed by defaults":                   {objects: []string{web(app("{}")), limitRange("{type: Container, default: {cpu: 500m, memory: 1Gi}}")}, flags: both},
+		"Guaranteed by defaults":                   {objects: []string{web(app("{}")), limitRange("{type: Container, default: {cpu: 500m, memory: 1Gi}}")}, flags: limit + " --requests=cpu=500m"},
 		"resources from a webhook":                 {objects: []string{web(app("{}")), podOfWeb(app(burstable), "")}, flags: limit + " --requests=cpu=100m"},
 		"Burstable by an injected sidecar":         {objects: []string{web(app(guaranteed)), podOfWeb(app(guaranteed)+", initContainers: [{name: proxy, restartPolicy: Always}]", "")}, flags: limit},
-		"whole CPUs":                               {objects: []string{web(app(fourCPUs))}, report: lowering(0), flags: "--limits=cpu=2000m --requests=cpu=2000m", says: "exclusive cores"},
+		"whole CPUs":                               {objects: []string{web(app(fourCPUs))}, report: lowering(0), flags: "--limits=cpu=1300m --requests=cpu=1300m", says: "If the container has exclusive CPUs"},
 		"Burstable stays Burstable":                {objects: []string{web(app("{limits: {cpu: 4, memory: 1Gi}, requests: {cpu: 2}}"))}, report: lowering(0), flags: "--limits=cpu=1310m --requests=cpu=1300m"},
 		"a container that waits keeps its request": {objects: []string{web(app("{limits: {cpu: 4}, requests: {cpu: 2}}"))}, report: lowering(40), flags: "--limits=cpu=2000m", says: "waits for a CPU"},
 
@@ -154,11 +149,8 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"within a pod-level limit": {objects: []string{web(app(burstable) + ", resources: {limits: {cpu: 2}}")}, flags: limit},
 		"above a pod-level limit":  {objects: []string{web(app(burstable) + ", resources: {limits: {cpu: 1}}")}, says: "from 1000m to 1700m", patch: "      resources:\n        limits:\n          cpu: 1700m"},
 
-		"a limit above a node": {objects: []string{plain, podOfWeb(app(burstable), ""), node("small", "1")}, flags: limit},
-
-		"forbidden quotas":              {objects: []string{plain}, unreadable: "ResourceQuota", says: "no permission to read ResourceQuotas"},
-		"unreachable LimitRanges":       {objects: []string{plain}, unreadable: "LimitRange", err: errors.New("timeout"), says: "failed to read LimitRanges"},
-		"forbidden nodes, same request": {objects: []string{plain}, unreadable: "Node", flags: limit},
+		"forbidden quotas":        {objects: []string{plain}, unreadable: "ResourceQuota", says: "no permission to read ResourceQuotas"},
+		"unreachable LimitRanges": {objects: []string{plain}, unreadable: "LimitRange", err: errors.New("timeout"), says: "failed to read LimitRanges"},
 
 		"Helm": {objects: []string{webWith(app(burstable), "annotations: {meta.helm.sh/release-name: store, meta.helm.sh/release-namespace: shop}", "")},
 			says: "managed by Helm release shop/store", patch: "# Managed by Helm release shop/store."},
@@ -235,8 +227,8 @@ func TestRequestsAndMemory(t *testing.T) {
 		"no less memory without data":                {[]string{plain}, memory(100, nil), nil},
 		"no less memory after OOM kill":              {[]string{plain, podOfWeb(app(burstable), "containerStatuses: [{name: app, lastState: {terminated: {reason: OOMKilled}}}]")}, memory(100, never), nil},
 		"a defaulted memory request":                 {[]string{web(app("{limits: {cpu: 500m, memory: 1G}, requests: {cpu: 100m}}"))}, memory(1000, nil), []string{"--limits=memory=1250Mi --requests=memory=1G"}},
-		"a maximum of memory":                        {[]string{web(app(guaranteed)), limitRange("{type: Container, max: {memory: 1100Mi}}")}, memory(1000, nil), []string{"--limits=memory=1100Mi --requests=memory=1100Mi"}},
-		"more memory than a node has":                {[]string{web(app(guaranteed)), node("small", "8")}, memory(2000, nil), []string{"2500Mi"}},
+		"a maximum of memory":                        {[]string{web(app(guaranteed)), limitRange("{type: Container, max: {memory: 1100Mi}}")}, memory(1000, nil), []string{"--limits=memory=1100Mi"}},
+		"a Guaranteed pod keeps its memory request":  {[]string{web(app(guaranteed))}, memory(2000, nil), []string{"--limits=memory=2500Mi"}},
 		"memory of a VerticalPodAutoscaler":          {[]string{plain, vertical("resourcePolicy: {containerPolicies: [{containerName: app, controlledResources: [memory]}]}")}, memory(1000, nil), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -274,7 +266,7 @@ func TestADirectoryHasNoCommandForAWorkload(t *testing.T) {
 }
 
 func TestCommandForAPod(t *testing.T) {
-	const limit, whole = `{"limits":{"cpu":"1500m"}}`, `{"limits":{"cpu":"2000m"},"requests":{"cpu":"2000m"}}`
+	const limit, both = `{"limits":{"cpu":"1500m"}}`, `{"limits":{"cpu":"1500m"},"requests":{"cpu":"1500m"}}`
 	oneCore := app("{limits: {cpu: 1}, requests: {cpu: 100m}}")
 	burstable := podOfWeb(oneCore, "qosClass: Burstable")
 	guaranteed := podOfWeb(app("{limits: {cpu: 1, memory: 1Gi}, requests: {cpu: 1, memory: 1Gi}}"), "qosClass: Guaranteed")
@@ -287,8 +279,7 @@ func TestCommandForAPod(t *testing.T) {
 		resources, says     string // resources is "" if there is no command
 	}{
 		"no constraint":           {objects: []string{burstable}, resources: limit, says: "without a restart"},
-		"whole CPUs":              {objects: []string{guaranteed}, resources: whole, says: "reserve 1 more core."},
-		"a small node":            {objects: []string{guaranteed, node("small", "1500m")}, says: "Node small"},
+		"Guaranteed":              {objects: []string{guaranteed}, resources: both, says: "reserve 0.5 more cores."},
 		"a maximum":               {objects: []string{burstable, limitRange("{type: Container, max: {cpu: 1200m}}")}, says: "LimitRange small"},
 		"a ratio":                 {objects: []string{burstable, limitRange("{type: Container, maxLimitRequestRatio: {cpu: 10}}")}, resources: `{"limits":{"cpu":"1500m"},"requests":{"cpu":"150m"}}`, says: "grows from 100m to 150m"},
 		"a quota with room":       {objects: []string{burstable, resourceQuota("limits.cpu", "1500m", "1", "")}, resources: limit},
@@ -336,27 +327,24 @@ func TestNoLowerMemoryRequestIsRecommendedForAPod(t *testing.T) {
 	}
 }
 
-func TestAGuaranteedPodThatWouldFitNoNodeKeepsItsRequest(t *testing.T) {
-	for name, c := range map[string]struct {
-		resources, nodeCPUs string
-		limit               float64
-		isRequired          bool
-	}{
-		"a large node": {guaranteed, "8", 0.5, false},
-		"a small node": {guaranteed, "1", 0.5, true},
-		"a small step": {"{limits: {cpu: 900m, memory: 1Gi}}", "1", 0.9, true},
-	} {
-		b := clusterWith(t, []string{workloadWith("Deployment", "replicas: 1", app(c.resources)), podOfWeb(app(c.resources), "phase: Running"), node("small", c.nodeCPUs)}, "", nil)
-		w := b.sendWorkload(needing(t, func(r *workload.Report) {
-			r.Evidence.CPULimitCores = &c.limit
-			r.Evidence.CPUUsageCores = new(c.limit / 2)
-		}))
+func TestOnlyAPinnedContainerGetsWholeCPUsAndAHigherRequest(t *testing.T) {
+	const oneCPU = "{limits: {cpu: 1, memory: 1Gi}, requests: {cpu: 1, memory: 1Gi}}"
+	for isPinned, flags := range map[bool]string{false: "--limits=cpu=1200m", true: "--limits=cpu=2000m --requests=cpu=2000m"} {
+		b := clusterWith(t, []string{web(app(oneCPU)), podOfWeb(app(oneCPU), "qosClass: Guaranteed")}, "", nil)
+		t.Cleanup(b.cluster.UseCache(b.cluster.client))
+		s := throttled(noon())
+		s.WorkloadKind = "Deployment"
+		s.WorkloadName = "web"
+		s.CPU.RecommendedCPULimit = new(1.2)
+		s.CPU.ExclusiveCPUs = isPinned
+		b.send(s)
 
-		s := summary.All(nil, []*v1alpha1.WorkloadWhisper{w})[0]
-		require.NotNil(t, s.Advice().KeepRequest, name)
-		assert.Equal(t, c.isRequired, s.Advice().KeepRequest.Required, name)
-		assert.Equal(t, c.isRequired, strings.Contains(s.Headline(), "keep the request"), name)
-		assert.NotEmpty(t, s.Answer().Action.Command, name)
-		assert.Equal(t, !c.isRequired, strings.Contains(s.Answer().Action.Reason, "request grows"), name)
+		w := b.sendWorkload(needing(t, func(r *workload.Report) { r.Evidence.CPULimitCores = new(1.0) }))
+
+		r := v1alpha1.ForCPULimit(w.Status.Recommendations)
+		require.NotNil(t, r)
+		assert.Equal(t, flags, flagsOf(*r))
+		assert.Equal(t, isPinned, r.StayGuaranteed == nil)
+		assert.Equal(t, isPinned, strings.Contains(r.Warnings, "needs 2000m of CPU on its node"), r.Warnings)
 	}
 }

@@ -35,8 +35,6 @@ type Answer struct {
 	Action *Action
 	// Together are changes that Action makes necessary.
 	Together []Action
-	// Cheaper is an alternative to Action that reserves less CPU, or nil.
-	Cheaper *Action
 	// Lower is an alternative to Action that covers only the running container, or nil.
 	Lower *Action
 	// Try lists fixes that may make Action unnecessary.
@@ -56,6 +54,8 @@ type Action struct {
 	Command  string
 	// InCheckout reports that Command runs in a checkout of the workload's source, and has placeholders.
 	InCheckout bool
+	// Guaranteed is the alternative that raises the request too, or nil. It has only a reason and a command.
+	Guaranteed *Action
 }
 
 // ActionOf returns the text of a recommendation.
@@ -67,6 +67,9 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 		Command: cmp.Or(r.Command, r.SourceCommand),
 	}
 	a.InCheckout = a.Command != r.Command
+	if g := r.StayGuaranteed; g != nil {
+		a.Guaranteed = &Action{Reason: g.Reason, Command: g.Command}
+	}
 	warningsAreInReason := r.Explanation == "" && r.Warnings != ""
 	if warningsAreInReason { // An earlier release stored no text without the warnings.
 		return a
@@ -217,7 +220,7 @@ func (s *Summary) AnswerAboutLimit() Answer {
 func (s *Summary) addLimitActions(a *Answer) {
 	followsMainAction := false
 	for _, r := range s.Recommendations {
-		followsDroppedRequest := r.Action == workload.ReviewAutoscaler && followsMainAction && mustKeepRequest(s.Advice())
+		followsDroppedRequest := r.Action == workload.ReviewAutoscaler && followsMainAction && s.Advice().KeepRequest != nil
 		if s.isDecidedByCheaperFixes(r) || followsDroppedRequest {
 			continue
 		}
@@ -232,7 +235,7 @@ func (s *Summary) addLimitActions(a *Answer) {
 				action.Warnings = append(action.Warnings, onePodWarning)
 			}
 			if r.KeepRequest != nil {
-				s.addKeptRequest(a, r)
+				a.Action = s.keptRequestOf(r)
 			}
 		case r.Action == limit.RunningLimitAction:
 			action.Warnings = nil // The main action has the same warnings.
@@ -260,44 +263,21 @@ func (s *Summary) describeNextStep(r v1alpha1.Recommendation) string {
 	return " Apply it, and run show again in ten minutes."
 }
 
-// addKeptRequest adds the change that keeps the request of a Guaranteed pod. If only that change works, it replaces Action.
-func (s *Summary) addKeptRequest(a *Answer, r v1alpha1.Recommendation) {
-	k := r.KeepRequest
-	kept := Action{Title: a.Action.Title + ", and keep the request at " + k.Request, Reason: k.Reason, Command: k.Command}
-	if !mustKeepRequest(&r) {
-		a.Cheaper = &kept
-		return
-	}
-
-	// The reason of Action describes the higher request, so only the caveat of its limit applies.
+// keptRequestOf returns the action for a finding that an earlier release stored. That finding's own command raises the request.
+func (s *Summary) keptRequestOf(r v1alpha1.Recommendation) *Action {
 	decision, _ := r.Decision()
-	kept.Reason = strings.TrimSpace(limit.CaveatFrom(decision, ptr.Deref(s.LimitCores, 0)) + " " + k.Reason)
-	kept.Warnings = a.Action.Warnings // They say why the request can't follow the limit.
-	if kept.Command == "" && r.SourceCommand != "" {
-		kept.Command = r.SourceCommand
-		kept.InCheckout = true
-	}
-	a.Action = &kept
+	r.Explanation = strings.TrimSpace(limit.CaveatFrom(decision, ptr.Deref(s.LimitCores, 0)) + " " + r.KeepRequest.Reason)
+	r.Command = r.KeepRequest.Command
+	r.Effect = ""
+
+	return new(ActionOf(r))
 }
 
-// mustKeepRequest reports whether a recommended limit works only without a higher request. r may be nil.
-func mustKeepRequest(r *v1alpha1.Recommendation) bool {
-	if r == nil || r.KeepRequest == nil {
-		return false
-	}
-
-	hasOnlyCommand := r.Command == "" && r.KeepRequest.Command != "" // Earlier releases stored no Required.
-	return r.KeepRequest.Required || hasOnlyCommand
-}
-
-// IsKnownToFit reports whether the operator has checked that the pods fit on the nodes with the recommended
-// limit, and with the request that the limit needs.
-func (s *Summary) IsKnownToFit() bool {
-	r := s.Advice()
-	if r == nil || mustKeepRequest(r) {
-		return false
-	}
-	return s.Patch != "" || r.SourceCommand != "" // A pod's finding has neither.
+// HasExclusiveCPUs reports whether a pod's finding says that the container is pinned to as many CPUs as its limit.
+func (s *Summary) HasExclusiveCPUs() bool {
+	return slices.ContainsFunc(s.activeFindings(Throttling), func(w *v1alpha1.KernelWhisper) bool {
+		return w.Spec.Evidence.ExclusiveCPUs && !w.Spec.Unverified
+	})
 }
 
 // fixesOfWorstPod returns the fixes that only the finding of the worst pod has, such as spreading the load.
@@ -325,9 +305,6 @@ func (a Answer) actions() []Action {
 		all = append(all, *a.Action)
 	}
 	all = append(all, a.Together...)
-	if a.Cheaper != nil {
-		all = append(all, *a.Cheaper)
-	}
 	if a.Lower != nil {
 		all = append(all, *a.Lower)
 	}

@@ -153,9 +153,6 @@ func (s *Summary) LimitHeadline() string {
 	now := s.currentLimitSuffix()
 
 	change := fmt.Sprintf("the %s to %s%s", cpuLimit, s.SetTo, now)
-	if r := s.Advice(); mustKeepRequest(r) {
-		change += ", and keep the request at " + r.KeepRequest.Request
-	}
 
 	instruction := "Set " + change + "."
 	option := "set " + change + "."

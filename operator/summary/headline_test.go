@@ -102,32 +102,14 @@ func TestAJobBeginsWithTheOffer(t *testing.T) {
 	assert.Equal(t, "You can set the CPU limit of container app to 1100m (now 200m).", All(nil, job)[0].Headline())
 }
 
-func TestTheFirstLineHasTheChangeThatWorks(t *testing.T) {
-	const (
-		set  = "Set the CPU limit of container app to 2000m (now 200m)"
-		kept = set + ", and keep the request at 200m."
-	)
+func TestAStoredCommandThatRaisesTheRequestDoesNotLead(t *testing.T) {
+	workloads := ofWorkload(v1alpha1.LimitTooLow, v1alpha1.Active, "2000m")
+	r := &workloads[0].Status.Recommendations[0]
+	r.Command = "both"
+	r.KeepRequest = &v1alpha1.KeepRequest{Request: "200m", Reason: "Keep the request.", Command: "limit"}
 
-	for name, c := range map[string]struct {
-		command        string
-		keep           v1alpha1.KeepRequest
-		headline, want string
-	}{
-		"both work":                   {"both", v1alpha1.KeepRequest{Command: "limit"}, set + ".", "both"},
-		"the request fits no node":    {"", v1alpha1.KeepRequest{Command: "limit", Required: true}, kept, "limit"},
-		"an earlier operator":         {"", v1alpha1.KeepRequest{Command: "limit"}, kept, "limit"},
-		"Helm":                        {"", v1alpha1.KeepRequest{}, set + ".", ""},
-		"Helm, and no node would fit": {"", v1alpha1.KeepRequest{Required: true}, kept, ""},
-	} {
-		workloads := ofWorkload(v1alpha1.LimitTooLow, v1alpha1.Active, "2000m")
-		r := &workloads[0].Status.Recommendations[0]
-		r.Command = c.command
-		r.KeepRequest = &c.keep
-		r.KeepRequest.Request = "200m"
+	action := All(nil, workloads)[0].Answer().Action
 
-		s := All(nil, workloads)[0]
-		assert.Equal(t, c.headline, s.Headline(), name)
-		assert.Equal(t, c.want, s.Answer().Action.Command, name)
-		assert.Equal(t, c.headline == kept, s.Answer().Cheaper == nil, name)
-	}
+	assert.Equal(t, "limit", action.Command)
+	assert.Contains(t, action.Reason, "Keep the request.")
 }

@@ -74,6 +74,7 @@ func withoutCommands(all []v1alpha1.Recommendation, warning string) []v1alpha1.R
 
 		r.Command = ""
 		r.KeepRequest = nil
+		r.StayGuaranteed = nil
 		if r.Explanation == "" && r.Warnings == "" {
 			r.Explanation = r.Reason
 		}

@@ -24,6 +24,7 @@ func (s *Summary) AdvisesOnOnePod() bool {
 // AdviseOnTemplate turns a pod's recommended limit into the recommendations that the workload's finding would
 // have. It requires [Summary.AdvisesOnOnePod].
 func (s *Summary) AdviseOnTemplate(t workload.Template, now time.Time) {
+	t.ExclusiveCPUs = s.HasExclusiveCPUs()
 	w, _ := workload.Merge(nil, t, s.reportPodsLimit(), now)
 	if w == nil || w.Status.Phase != v1alpha1.Active {
 		return

@@ -31,13 +31,17 @@ func (x *recommender) recommendAutoscalerTargets(plan change.Plan) {
 			}
 			return admission.Format(name, request*int64(a.Percent)/100)
 		}
-		newPercent := (int64(a.Percent)*oldRequest + newRequest/2) / newRequest // rounded to the nearest percent
 		st.Recommendations = append(st.Recommendations, v1alpha1.Recommendation{
 			Action:         ReviewAutoscaler,
-			SuggestedValue: fmt.Sprintf("averageUtilization: %d", max(1, newPercent)),
+			SuggestedValue: fmt.Sprintf("averageUtilization: %d", equivalentPercent(a.Percent, oldRequest, newRequest)),
 			Confidence:     "high",
 			Reason: fmt.Sprintf("%s adds replicas at %d%% of the %s request. That threshold is %s per pod, and would become %s. To keep the threshold, change the percentage together with the request.",
 				a.Object, a.Percent, admission.Noun(name), formatThreshold(oldRequest), formatThreshold(newRequest)),
 		})
 	}
+}
+
+// equivalentPercent returns the target at which an autoscaler adds replicas at the same usage with a new request.
+func equivalentPercent(percent int32, oldRequest, newRequest int64) int64 {
+	return max(1, (int64(percent)*oldRequest+newRequest/2)/newRequest) // rounded to the nearest percent
 }

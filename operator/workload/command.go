@@ -52,14 +52,14 @@ func (x *site) completeRecommendation(r *v1alpha1.Recommendation, plan change.Pl
 
 	earlierWarnings := r.Warnings
 	rolloutWarning := x.cluster.Rollout.Warning()
-	r.Warn(plan.Obstacle, obstacle, manualSteps, rolloutWarning)
+	r.Warn(plan.Obstacle, obstacle, manualSteps, plan.Warning, rolloutWarning)
 
 	// The reason has the whole text. The explanation omits the parts that have their own fields.
 	if r.Warnings != "" || r.SourceCommand != "" {
 		notes := slices.Compact(slices.Clone(plan.Notes))
 		r.Explanation = change.Explain(r.Reason, notes...)
 	}
-	repeated := []string{earlierWarnings, plan.Obstacle, obstacle, manualSteps, SourceSentence(*r), rolloutWarning}
+	repeated := []string{earlierWarnings, plan.Obstacle, obstacle, manualSteps, SourceSentence(*r), plan.Warning, rolloutWarning}
 	sentences := slices.Compact(slices.Concat(plan.Notes, repeated))
 	r.Reason = change.Explain(r.Reason, sentences...)
 }
@@ -90,24 +90,15 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	}
 
 	x.blocked = plan.Obstacle != "" || obstacle != ""
-	r.KeepRequest = x.keepRequest(plan)
-	mustKeepRequest := r.KeepRequest != nil && r.KeepRequest.Required
-	switch {
-	case mustKeepRequest:
-		kept := x.planner.LimitAsBurstable(cpu, plan.Value)
-		st.Patch = x.formatPatch(kept, m, "# The request stays, so the pod becomes Burstable.\n")
-	case !x.blocked:
-		st.Patch = x.formatPatch(plan, m, "")
+	if !x.blocked {
+		st.Patch = x.formatPatch(plan, m)
+		r.StayGuaranteed = x.offerGuaranteed(x.planner, plan)
 	}
 
-	switch {
-	case !m.HasSource():
-	case mustKeepRequest:
-		r.SourceCommand = x.fixCommand(m, plan.Container, "--keep-request")
-	case !x.blocked && !plan.PodLevel():
+	if m.HasSource() && !x.blocked && !plan.PodLevel() {
 		r.SourceCommand = x.fixCommand(m, plan.Container)
-		if r.KeepRequest != nil {
-			r.KeepRequest.Reason += " To choose this, run kubectl gossip fix with --keep-request."
+		if r.StayGuaranteed != nil {
+			r.StayGuaranteed.Reason += " To choose this, add --no-keep-request."
 		}
 	}
 
@@ -120,24 +111,34 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 	x.addRecommendation(r, plan, obstacle)
 }
 
-// formatPatch returns the patch of a plan below the given comment lines, or "" if there is no patch. A workload that
-// a controller generates gets no patch, because the change belongs in its owner.
-func (x *recommender) formatPatch(plan change.Plan, m owner.Manager, comment string) string {
+// formatPatch returns the patch of a plan, or "" if there is no patch. A workload that a controller generates gets no
+// patch, because the change belongs in its owner.
+func (x *recommender) formatPatch(plan change.Plan, m owner.Manager) string {
 	patch := plan.Patch(x.id)
 	if patch == "" || m.Tool == owner.Controller {
 		return ""
 	}
 
-	if m.HasSource() {
-		comment = fmt.Sprintf("# Managed by %s. Make this change in the source, not in the cluster.\n%s", m, comment)
+	if plan.Warning != "" {
+		patch = "# " + plan.Warning + "\n" + patch
 	}
-	return comment + patch
+	if x.planner.BecomesBurstable(plan.Change) {
+		patch = "# The request stays, so the pod becomes Burstable.\n" + patch
+	}
+	if m.HasSource() {
+		patch = fmt.Sprintf("# Managed by %s. Make this change in the source, not in the cluster.\n%s", m, patch)
+	}
+
+	return patch
 }
 
 // raisesOnlyLimit reports whether a plan is known to raise the CPU limit without reserving more CPU.
 func (x *recommender) raisesOnlyLimit(plan change.Plan) bool {
 	knowsRequests := x.template.read != nil && x.template.read.Target != nil
 	if !knowsRequests || x.blocked || !x.raisesLimit(plan.Value) {
+		return false
+	}
+	if x.planner.BecomesBurstable(plan.Change) { // The plan's own note says that the request stays.
 		return false
 	}
 
@@ -172,6 +173,9 @@ func (x *recommender) addRequestOrMemoryLimit(action, reason string, plan change
 		SuggestedValue: admission.Format(plan.Resource, plan.Value),
 		Confidence:     "medium",
 		Reason:         reason,
+	}
+	if !x.blocked && obstacle == "" {
+		r.StayGuaranteed = x.offerGuaranteed(x.planner, plan)
 	}
 
 	x.addRecommendation(r, plan, obstacle)

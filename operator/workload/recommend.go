@@ -219,7 +219,7 @@ func (x *recommender) recommendMemory() (last change.Plan) {
 // shouldChangeMemoryRequest reports whether the memory request should go from its present value to a
 // new value. All arguments are in bytes.
 func (x *recommender) shouldChangeMemoryRequest(present, value int64, workingSet float64) bool {
-	if x.planner.Guaranteed() { // The request of a Guaranteed pod must stay equal to its limit.
+	if x.planner.Guaranteed() { // The request of a Guaranteed pod changes only together with its limit.
 		return false
 	}
 	if shouldRaise(present, int64(workingSet), value) {

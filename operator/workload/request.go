@@ -1,14 +1,11 @@
 package workload
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -41,15 +38,16 @@ func (x *recommender) neededRequest(newLimit int64) (need int64, reason string) 
 	return need, reason
 }
 
-// withNeededRequest makes the plan for a limit set the recommended request, if that plan has to write
-// a request anyway. Otherwise, the command for the limit would undo the command for the request.
+// withNeededRequest makes the plan for a limit set a lower recommended request, if that plan has to write
+// a request anyway. Otherwise, the command for the limit would undo the command for the request. A higher request
+// gets only its own command, because it may not fit on the nodes.
 func (x *recommender) withNeededRequest(plan change.Plan) change.Plan {
 	if plan.Request == nil || plan.Obstacle != "" {
 		return plan
 	}
 
 	need, _ := x.neededRequest(plan.Value)
-	if need == 0 {
+	if need == 0 || need > *plan.Request {
 		return plan
 	}
 
@@ -72,9 +70,12 @@ func (x *recommender) recommendCPURequest(forLimit change.Plan) change.Plan {
 
 	plan := x.planner.Request(cpu, need)
 	bothPossible := forLimit.Obstacle == "" && plan.Obstacle == ""
-	requestsDiffer := forLimit.Request != nil && *forLimit.Request != plan.Value
-	if bothPossible && requestsDiffer {
-		return forLimit // The command for the limit would undo this request.
+	limitSetsHigherRequest := forLimit.Request != nil && *forLimit.Request > plan.Value
+	if bothPossible && limitSetsHigherRequest {
+		return forLimit
+	}
+	if bothPossible && forLimit.Request != nil && *forLimit.Request < plan.Value {
+		reason += " Set it after the limit, whose command writes a lower request."
 	}
 
 	_, present := x.planner.Present(cpu)
@@ -86,44 +87,27 @@ func (x *recommender) recommendCPURequest(forLimit change.Plan) change.Plan {
 	return plan
 }
 
-// keepRequest returns the cheap alternative to a plan that raises the request of a Guaranteed pod to
-// several times its usage, or to more than the cluster accepts. It returns nil for other plans.
-func (x *recommender) keepRequest(plan change.Plan) *v1alpha1.KeepRequest {
-	presentLimit, request := x.planner.Present(cpu)
-	usage := presentLimit // The usage can't exceed the limit.
-	if cores := cmp.Or(x.evidence.NeededCPURequestCores, x.evidence.CPUUsageCores); cores != nil {
-		usage = limit.Millicores(*cores)
-	}
-
-	raisesRequest := plan.Request != nil && *plan.Request > request
-	costly := raisesRequest && *plan.Request >= limit.CostlyRequestFactor*usage
-	isRejected := raisesRequest && plan.Obstacle != ""
-	if !x.planner.Guaranteed() || (!costly && !isRejected) {
+// offerGuaranteed returns the alternative to a plan that makes a Guaranteed pod Burstable, or nil.
+func (x *site) offerGuaranteed(planner *change.Planner, first change.Plan) *v1alpha1.StayGuaranteed {
+	plan, found := planner.LimitAsGuaranteed(first)
+	if first.Obstacle != "" || !found || x.findObstacle(plan.Change) != "" {
 		return nil
 	}
 
-	cheap := x.planner.LimitAsBurstable(cpu, plan.Value)
-	if cheap.Obstacle != "" || cheap.PodLevel() || x.findObstacle(cheap.Change) != "" {
-		return nil
+	sentences := []string{
+		fmt.Sprintf("To stay Guaranteed, raise the request to %s too.", admission.Format(plan.Resource, plan.Value)),
+		plan.Warning,
+	}
+	for _, a := range x.cluster.Horizontal {
+		if from, to := planner.Autoscaled(plan.Change, a.WholePod); a.Resource == plan.Resource && from > 0 && to > from {
+			sentences = append(sentences, fmt.Sprintf("%s then needs a target of %d%% instead of %d%%.", a.Object, equivalentPercent(a.Percent, from, to), a.Percent))
+		}
 	}
 
-	k := &v1alpha1.KeepRequest{Request: admission.Format(cpu, request), Required: isRejected}
-	k.Reason = fmt.Sprintf("To reserve no more CPU, keep the request at %s. The pod then becomes Burstable, so it gets only its request's share of a busy node, and can be evicted or OOM-killed earlier.", k.Request)
-	if limit.IsWhole(float64(presentLimit) / 1000) { // Only whole cores qualify for exclusive CPUs.
-		k.Reason += " It also loses any exclusive CPUs."
-	}
-	if slices.ContainsFunc(x.cluster.Horizontal, func(a podtemplate.HorizontalAutoscaler) bool { return a.Resource == cpu }) {
-		k.Reason += " The autoscaler then keeps its target."
-	}
-	if x.explainManualChange(cheap.Change) == "" {
-		k.Command = cheap.Command(x.id)
+	alternative := &v1alpha1.StayGuaranteed{Reason: change.Explain("", sentences...)}
+	if x.explainManualChange(plan.Change) == "" {
+		alternative.Command = plan.Command(x.id)
 	}
 
-	// If this is the only command, no other text says when the change reaches the pods.
-	pace := x.cluster.Rollout.Describe()
-	if k.Required && k.Command != "" && !podtemplate.IsOrdinaryRollout(pace) && x.cluster.Rollout.Warning() == "" {
-		k.Reason += " " + pace
-	}
-
-	return k
+	return alternative
 }

@@ -6,43 +6,53 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-func TestKeepingTheRequestOfAGuaranteedPod(t *testing.T) {
-	const keep = "kubectl set resources deployment/web -n shop -c app --limits=cpu=1200m --requests=cpu=500m"
+func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
+	const (
+		kept   = "kubectl set resources deployment/web -n shop -c app --limits=cpu=1200m"
+		raised = kept + " --requests=cpu=1200m"
+		room   = "Each pod then needs 1200m of CPU on its node, and kernel-gossip did not check the nodes."
+	)
 	for name, c := range map[string]struct {
-		template Template
-		usage    float64
-		offered  bool
-		command  string
+		template            Template
+		first, second, says string
 	}{
-		"mostly idle":                  {Template{Guaranteed: true}, 0.008, true, keep},
-		"managed by a tool":            {Template{Guaranteed: true, Source: "Argo CD"}, 0.008, true, ""},
-		"busy":                         {template: Template{Guaranteed: true}, usage: 0.45},
-		"Burstable":                    {usage: 0.008},
-		"a LimitRange forbids the gap": {template: Template{Guaranteed: true, CPU: Allowed{Ratio: 2}}, usage: 0.008},
+		"no constraint":                {Template{Guaranteed: true}, kept, raised, room},
+		"an autoscaler":                {Template{Guaranteed: true, Autoscalers: []Autoscaler{{"web", 60}}}, kept, raised, "a target of 25% instead of 60%"},
+		"managed by a tool":            {template: Template{Guaranteed: true, Source: "Argo CD"}, says: "add --no-keep-request"},
+		"a LimitRange allows the gap":  {Template{Guaranteed: true, CPU: Allowed{Ratio: 3}}, kept, raised, room},
+		"a LimitRange forbids the gap": {template: Template{Guaranteed: true, CPU: Allowed{Ratio: 2}}, first: raised},
+		"Burstable":                    {first: kept},
 	} {
-		r := low(t)
-		r.Evidence.NeededCPURequestCores, r.Evidence.CPUUsageCores = nil, &c.usage
-		w, _ := Merge(nil, c.template, r, noon())
-		k := w.Status.Recommendations[0].KeepRequest
-		require.Equal(t, c.offered, k != nil, name)
-		if k != nil {
-			assert.Equal(t, []string{"500m", c.command}, []string{k.Request, k.Command}, name)
-			assert.Contains(t, k.Reason, "Burstable", name)
-			assert.Equal(t, c.command == "", strings.Contains(k.Reason, "--keep-request"), name)
-		}
-		r.Unverified = true
-		w, _ = Merge(nil, c.template, r, noon())
-		main := w.Status.Recommendations[0]
-		assert.True(t, main.SourceCommand == "" && (main.KeepRequest == nil || main.KeepRequest.Command == ""), "%s: an unverified report has commands", name)
+		t.Run(name, func(t *testing.T) {
+			report := low(t)
+			w, _ := Merge(nil, c.template, report, noon())
+			r := w.Status.Recommendations[0]
+			second := ptr.Deref(r.StayGuaranteed, v1alpha1.StayGuaranteed{})
+
+			assert.Equal(t, []string{c.first, c.second}, []string{r.Command, second.Command})
+			assert.Contains(t, second.Reason, c.says)
+			assert.Equal(t, c.says != "", strings.Contains(r.Reason, "becomes Burstable"), r.Reason)
+			assert.Equal(t, c.first == raised, strings.Contains(r.Warnings, room), r.Warnings)
+
+			report.Unverified = true
+			w, _ = Merge(nil, c.template, report, noon())
+			r = w.Status.Recommendations[0]
+			assert.Empty(t, r.Command+r.SourceCommand+ptr.Deref(r.StayGuaranteed, v1alpha1.StayGuaranteed{}).Command)
+		})
 	}
 }
 
-func TestTheCommandsForLimitAndRequestAgree(t *testing.T) {
+func TestTheCommandForTheLimitRaisesTheRequestOnlyAsFarAsItMust(t *testing.T) {
 	w, _ := Merge(nil, Template{CPU: Allowed{Ratio: 4}}, low(t), noon())
-	require.Len(t, w.Status.Recommendations, 2)
-	for _, r := range w.Status.Recommendations {
-		assert.True(t, strings.HasSuffix(r.Command, "--requests=cpu=500m"), r.Command)
-	}
+
+	all := w.Status.Recommendations
+	require.Len(t, all, 2)
+	assert.True(t, strings.HasSuffix(all[0].Command, "--requests=cpu=300m"), all[0].Command)
+	assert.True(t, strings.HasSuffix(all[1].Command, "--requests=cpu=500m"), all[1].Command)
+	assert.Contains(t, all[1].Reason, "Set it after the limit")
 }

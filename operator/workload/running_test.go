@@ -17,9 +17,9 @@ func TestALongStartGetsTheRunningLimitAsAnAlternative(t *testing.T) {
 		commands []string
 	}{
 		"a large JVM":                              {commands: []string{set}},
-		"a Guaranteed pod":                         {template: Template{Guaranteed: true}, commands: []string{set + " --requests=cpu=700m"}},
+		"a Guaranteed pod":                         {template: Template{Guaranteed: true}, commands: []string{set}},
 		"a workload from Git":                      {template: Template{Source: "Argo CD"}, commands: []string{""}},
-		"the autoscaler would need another target": {template: Template{Guaranteed: true, Autoscalers: []Autoscaler{{"web", 80}}}},
+		"the autoscaler would need another target": {template: Template{Guaranteed: true, CPU: Allowed{Ratio: 1}, Autoscalers: []Autoscaler{{"web", 80}}}},
 		"the start needs little more":              {change: func(r *Report) { r.Evidence.RunningCPULimitCores = new(0.9) }},
 		"the current limit is enough to run":       {change: func(r *Report) { r.Evidence.RunningCPULimitCores = new(0.4) }},
 		"the start caused a restart":               {change: func(r *Report) { r.Evidence.Restarts = new(int64(1)) }},

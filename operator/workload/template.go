@@ -26,8 +26,7 @@ type Template struct {
 	Lacks bool
 	// Sidecar is true if the container is listed in initContainers.
 	Sidecar bool
-	// Guaranteed is true if the pods have the QoS class Guaranteed, so that requests must stay
-	// equal to limits.
+	// Guaranteed is true if the pods have the QoS class Guaranteed.
 	Guaranteed bool
 	// CPULimitCores, CPURequestCores and MemoryRequestBytes are nil if they are not set.
 	CPULimitCores, CPURequestCores, MemoryRequestBytes *float64
@@ -44,6 +43,8 @@ type Template struct {
 	MemoryFloorBytes float64
 	// Starved is true if a pod of the workload has an active finding about waiting for a CPU.
 	Starved bool
+	// ExclusiveCPUs is true if a pod's finding says that the container is pinned to as many CPUs as its limit.
+	ExclusiveCPUs bool
 
 	read *podtemplate.Workload
 }
@@ -147,11 +148,12 @@ func (t Template) resolveWorkload(spec v1alpha1.WorkloadWhisperSpec) podtemplate
 	observed := observedResources(spec.Evidence)
 	if w.Target == nil {
 		w.Target = t.assumeTarget(spec.ContainerName, observed, w.Rollout.Pods())
-		w.Target.Cluster.Placement = w.Placement
+		w.Target.ExclusiveCPUs = t.ExclusiveCPUs
 		return w
 	}
 
 	target := *w.Target
+	target.ExclusiveCPUs = t.ExclusiveCPUs
 	if len(target.Observed.Limits) == 0 { // no pod was found
 		target.Observed = observed
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
 )
 
 // The exported fields of Template restrict the advice. The tests in package store cover templates
@@ -30,7 +32,7 @@ func TestAdviceThatCanBeFollowed(t *testing.T) {
 		"a VerticalPodAutoscaler of requests":       {Template{Vertical: &VerticalAutoscaler{"web", false}}, "1200m", set + "1200m", "", true},
 		"a LimitRange":                              {Template{CPU: Allowed{Most: 1, By: "LimitRange small"}}, "1000m", set + "1000m", "LimitRange small allows at most 1000m of CPU for container app. The closest allowed value is 1000m instead of 1200m.", true},
 		"a full ResourceQuota":                      {Template{CPU: Allowed{Most: 0.5, By: "ResourceQuota all"}}, "1200m", "", "ResourceQuota all allows at most 500m of CPU for container app. Change ResourceQuota all first.", false},
-		"a LimitRange for the ratio to requests":    {Template{CPU: Allowed{Ratio: 4}}, "1200m", set + "1200m --requests=cpu=500m", "The workload will reserve 2.5 more cores in total, for 10 pods.", true},
+		"a LimitRange for the ratio to requests":    {Template{CPU: Allowed{Ratio: 4}}, "1200m", set + "1200m --requests=cpu=300m", "The workload will reserve 0.5 more cores in total, for 10 pods. " + change.NeedsRoom(cpu, 300), true},
 		"a LimitRange with a higher limit at least": {Template{CPU: Allowed{Least: 2}}, "2000m", set + "2000m", "", true},
 	} {
 		t.Run(name, func(t *testing.T) {

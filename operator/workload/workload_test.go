@@ -90,7 +90,7 @@ func TestRequestsOfATemplate(t *testing.T) {
 		change          func(*Report, *Template)
 		command, inFile string
 	}{
-		"Guaranteed":      {func(_ *Report, t *Template) { t.Guaranteed = true }, "deployment/web -n shop -c app --limits=cpu=1200m --requests=cpu=1200m", "requests:\n            cpu: 1200m"},
+		"Guaranteed":      {func(_ *Report, t *Template) { t.Guaranteed = true }, "deployment/web -n shop -c app --limits=cpu=1200m", "becomes Burstable"},
 		"a sidecar":       {func(_ *Report, t *Template) { t.Sidecar = true }, "-c app --limits=cpu=1200m", "      initContainers:\n      - name: app"},
 		"a request above": {func(r *Report, _ *Template) { *r.Evidence.CPURequestCores = 3 }, "--limits=cpu=1200m --requests=cpu=1200m", "requests:\n            cpu: 1200m"},
 		"a CronJob":       {func(r *Report, _ *Template) { r.Kind = "CronJob" }, "cronjob/web", "spec:\n  jobTemplate:\n    spec:\n      template:\n        spec:\n          containers"},

@@ -33,7 +33,7 @@ func TestManyFindingsShareRenderings(t *testing.T) {
 }
 
 // fixOverlay gives each of n workloads another limit, and returns the number of renderings. Every
-// second pod is Guaranteed, so its request must change too.
+// second pod stays Guaranteed, so its request must change too.
 func fixOverlay(t *testing.T, kubectl string, n int) int {
 	var base strings.Builder
 	want := map[string][2]string{}
@@ -63,7 +63,7 @@ func fixOverlay(t *testing.T, kubectl string, n int) int {
 	for _, c := range checkout.Rendering.Containers() {
 		targets = append(targets, fix.Target{ID: c.ID, Limit: resource.MustParse(want[c.Name][0])})
 	}
-	plan, err := checkout.Plan(t.Context(), targets, fix.Options{})
+	plan, err := checkout.Plan(t.Context(), targets, fix.Options{RequestFollows: true})
 	require.NoError(t, err)
 	require.Equal(t, n, plan.Count(fix.Changed), plan.Summary())
 	require.NoError(t, plan.Write(t.Context()))

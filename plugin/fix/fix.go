@@ -33,8 +33,8 @@ type Target struct {
 	// MatchesCluster reports that the container has the rendered resources in the cluster. Values
 	// that are missing from the checkout then do not affect its resources.
 	MatchesCluster bool
-	// Fits reports that the operator has checked that the pods fit on the nodes after this change alone.
-	Fits bool
+	// ExclusiveCPUs reports that the container is pinned to as many CPUs as its limit.
+	ExclusiveCPUs bool
 }
 
 // setting returns the value that the target asks for.
@@ -49,8 +49,9 @@ func (t Target) setting() setting {
 type Options struct {
 	// Shared allows changes to files that other environments may use.
 	Shared bool
-	// KeepRequest raises only the limit of a Guaranteed pod, which then becomes Burstable.
-	KeepRequest bool
+	// RequestFollows raises a request that equals the limit together with that limit. Otherwise, a Guaranteed pod
+	// becomes Burstable.
+	RequestFollows bool
 	// Live returns the cluster's current information about a rendered container. The function may
 	// be nil, and it may return the zero value.
 	Live func(manifest.ID) podtemplate.Workload
@@ -151,13 +152,9 @@ type planner struct {
 	neededLimits map[manifest.ID]resource.Quantity
 	targets      []Target
 	current      *state
-	// byHand reports that the user chose the values of the targets.
-	byHand bool
 	// traced answers the traces of all searches in a batch. It is nil outside of a batch.
 	traced *traced
 	live   map[manifest.ID]podtemplate.Workload
-	// claims has the millicores by node that each planned container reserves in addition.
-	claims map[manifest.ID]map[string]int64
 }
 
 // Plan finds and verifies the edits for targets. It changes no file. A target
@@ -211,9 +208,7 @@ func (c *Checkout) newPlanner(targets []Target, options Options) *planner {
 		neededLimits: neededLimits,
 		targets:      targets,
 		current:      &state{changes: render.Changes{}, rendering: c.Rendering},
-		byHand:       slices.ContainsFunc(targets, func(t Target) bool { return t.ByHand }),
 		live:         map[manifest.ID]podtemplate.Workload{},
-		claims:       map[manifest.ID]map[string]int64{},
 	}
 }
 

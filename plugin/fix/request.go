@@ -28,10 +28,6 @@ func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) 
 
 	rules := change.NewPlanner(target)
 	plan := rules.CPURequest(request.MilliValue(), change.Options{Exact: true})
-	// A request that the user chose has no alternative, so an unknown fit is only a warning.
-	if !live.Rollout.EndsPodsFirst() || p.byHand || p.isKnownToFit(c, setting{manifest.Requests, request}) {
-		acceptUnknownFit(&plan, live)
-	}
 
 	switch {
 	case plan.Obstacle != "":
@@ -50,9 +46,8 @@ func (p *planner) safeRequest(c *manifest.Container, request resource.Quantity) 
 		plan.Notes = append(plan.Notes, "Until now, Kubernetes used the limit as the request.")
 	}
 
-	p.claims[c.ID] = rules.Claims(plan.Change)
 	notes = withoutUnknownTotal(plan.Notes, rules, plan.Change)
-	return append(notes, clusterNotes(live)...), nil
+	return append(notes, warnings(plan, live)...), nil
 }
 
 // renderedAutoscalers returns the percentage targets of the rendered HorizontalPodAutoscalers of a

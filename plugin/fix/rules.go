@@ -39,13 +39,7 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	}
 
 	plan := p.planLimit(target, limit.MilliValue())
-	if !live.Rollout.EndsPodsFirst() || p.isKnownToFit(c, setting{manifest.Limits, limit}) {
-		acceptUnknownFit(&plan, live)
-	}
-
 	switch {
-	case plan.Misfit != nil && canKeepRequest(target, plan.Value):
-		return safeValues{}, errors.New(plan.Obstacle + " To raise only the limit, add --keep-request. The pod then becomes Burstable.")
 	case plan.Obstacle != "":
 		return safeValues{}, errors.New(plan.Obstacle)
 	case plan.PodLevel():
@@ -62,7 +56,6 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 	}
 
 	rules := change.NewPlanner(target)
-	p.claims[c.ID] = rules.Claims(plan.Change)
 	values.notes = withoutUnknownTotal(values.notes, rules, plan.Change)
 	for _, h := range live.Horizontal {
 		from, to := rules.Autoscaled(plan.Change, h.WholePod)
@@ -71,7 +64,7 @@ func (p *planner) safeValues(c *manifest.Container, limit resource.Quantity) (sa
 		}
 	}
 
-	values.notes = append(values.notes, clusterNotes(live)...)
+	values.notes = append(values.notes, warnings(plan, live)...)
 	return values, nil
 }
 
@@ -170,8 +163,11 @@ func withoutUnknownTotal(notes []string, rules *change.Planner, c change.Change)
 	return slices.DeleteFunc(notes, func(note string) bool { return note == total })
 }
 
-// clusterNotes returns the notes that apply to any change of a workload.
-func clusterNotes(live *podtemplate.Workload) (notes []string) {
+// warnings returns the notes about the risks of a plan's rollout.
+func warnings(plan change.Plan, live *podtemplate.Workload) (notes []string) {
+	if plan.Warning != "" {
+		notes = append(notes, plan.Warning)
+	}
 	if warning := live.Rollout.Warning(); warning != "" {
 		notes = append(notes, warning)
 	}
@@ -185,17 +181,11 @@ func clusterNotes(live *podtemplate.Workload) (notes []string) {
 func (p *planner) planLimit(target change.Target, millicores int64) change.Plan {
 	rules := change.NewPlanner(target)
 	limit, request := rules.Present(corev1.ResourceCPU)
-	if p.KeepRequest && rules.Guaranteed() && millicores > limit {
-		plan := rules.LimitAsBurstable(corev1.ResourceCPU, millicores)
-		plan.Notes = append(plan.Notes, "The QoS class changes from Guaranteed to Burstable.")
-		return plan
-	}
-
 	before := target.Cluster.Default(target.Spec)
 	_, hasRequest := admission.ResourcesOf(before, target.Container).Requests[corev1.ResourceCPU]
 	hasResources := limit > 0 || request > 0 || hasRequest || target.Spec.Resources != nil
 	if hasResources {
-		return rules.Limit(corev1.ResourceCPU, millicores, change.Options{Exact: true})
+		return rules.Limit(corev1.ResourceCPU, millicores, change.Options{Exact: true, RequestFollows: p.RequestFollows})
 	}
 	return planFirstLimit(target, before, millicores)
 }
@@ -210,14 +200,11 @@ func planFirstLimit(target change.Target, before *corev1.PodSpec, millicores int
 	}
 
 	after := target.Cluster.Default(plan.Apply(target.Spec))
-	rejected := target.Cluster.Admit(before, after, target.Pods)
-	if rejected == nil {
-		plan.Misfit = target.Cluster.Schedule(before, after, corev1.ResourceCPU)
-	}
-	if rejected := cmp.Or(rejected, plan.Misfit); rejected != nil {
+	if rejected := target.Cluster.Admit(before, after, target.Pods); rejected != nil {
 		plan.Obstacle = rejected.Reason
 	}
 
+	plan.Warning = change.NeedsRoom(corev1.ResourceCPU, admission.Amount(admission.Requests(after), corev1.ResourceCPU))
 	plan.Notes = []string{"The container has no CPU request, so Kubernetes will reserve the whole limit for each pod. To reserve less, add a request."}
 	was := admission.QOS(before)
 	is := admission.QOS(after)
@@ -231,6 +218,7 @@ func planFirstLimit(target change.Target, before *corev1.PodSpec, millicores int
 func (p *planner) buildChangeTarget(c *manifest.Container, live podtemplate.Workload) change.Target {
 	t := change.Target{Spec: c.Object.PodSpec(), Container: c.Container}
 	t.Pods.Replicas, _ = strconv.ParseInt(yamledit.Text(c.Object.Root, "spec", "replicas"), 10, 64) // 0 if it is absent
+	t.ExclusiveCPUs = slices.ContainsFunc(p.targets, func(other Target) bool { return other.ID == c.ID && other.ExclusiveCPUs })
 
 	if running := live.Target; running != nil {
 		t.Observed = running.Observed
@@ -239,9 +227,6 @@ func (p *planner) buildChangeTarget(c *manifest.Container, live podtemplate.Work
 		t.Spec.Overhead = running.Spec.Overhead
 		fillUnknownQuantities(c.Object, t.Spec, running.Spec)
 		addInjectedContainers(&t, running.Spec)
-	}
-	if live.Placement != nil {
-		t.Cluster.Placement = func() (admission.Placement, error) { return p.placeBesideOtherEdits(c.ObjectID, live) }
 	}
 
 	// When the checkout is applied, a rendered LimitRange replaces the cluster's LimitRange of the

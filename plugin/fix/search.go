@@ -1,6 +1,7 @@
 package fix
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -34,6 +35,11 @@ type spelling func(resource.Quantity) *yaml.Node
 // asString formats a quantity as the API server stores it, such as 1 instead of 1000m. Server-side
 // apply reports a conflict if another manager has set the same quantity in a different form.
 func asString(q resource.Quantity) *yaml.Node { return yamledit.String(q.String()) }
+
+// asMillicores differs from asString only for whole CPUs.
+func asMillicores(q resource.Quantity) *yaml.Node {
+	return yamledit.String(strconv.FormatInt(q.MilliValue(), 10) + "m")
+}
 
 func asNumber(q resource.Quantity) *yaml.Node {
 	return yamledit.Plain(strconv.FormatFloat(float64(q.MilliValue())/1000, 'f', -1, 64))
@@ -106,7 +112,8 @@ type search struct {
 	// trustsRendering reports that no values outside of the checkout affect the container's resources.
 	trustsRendering bool
 	renderCount     int
-	tried           map[[sha256.Size]byte]bool
+	// tried has the rendering error of each edit that was tried, or nil if the edit renders.
+	tried map[[sha256.Size]byte]error
 	// uneditableFile is a file that the edit belongs in, but that must not change. It may be nil.
 	uneditableFile *render.File
 	failure        error
@@ -118,6 +125,8 @@ type search struct {
 	protectedPlace *place
 	// variablePlace is the position of the limit if the limit is one of the cluster's variables for Flux.
 	variablePlace *place
+	// reachedLimit reports that some edit has given the container a wanted value.
+	reachedLimit bool
 	// hasOwnPlace reports that the environment has a place for a new value or patch.
 	hasOwnPlace bool
 	// solvedWithinWorkload reports that the search has found a solution that leaves all other workloads
@@ -138,12 +147,28 @@ func (p *planner) findSolution(ctx context.Context, t Target) (*solution, Result
 		found.notes = slices.Concat(s.notes, slices.Compact(found.notes))
 		return found, Result{}
 	}
-	return nil, s.explainRefusal(ctx)
+
+	refusal := s.explainRefusal(ctx)
+	if s.requestMayFollowLimit() {
+		refusal.Notes = append([]string{"The request equals the limit. If one value sets both, add --no-keep-request to raise both."}, refusal.Notes...)
+	}
+
+	return nil, refusal
+}
+
+// requestMayFollowLimit reports whether the search raises a limit, and keeps a request that equals the limit now.
+func (s *search) requestMayFollowLimit() bool {
+	limit := s.before.CPU(manifest.Limits)
+	request := cmp.Or(s.before.CPU(manifest.Requests), limit)
+	want := s.settings[0]
+	raisesLimit := want.section == manifest.Limits && limit != nil && want.value.Cmp(*limit) > 0
+
+	return raisesLimit && s.reachedLimit && !s.RequestFollows && manifest.Same(request, limit)
 }
 
 // newSearch returns the search for a target, or the result if there is nothing to search for.
 func (p *planner) newSearch(t Target) (*search, Result) {
-	s := &search{planner: p, before: p.current.rendering.Find(t.ID), tried: map[[sha256.Size]byte]bool{}}
+	s := &search{planner: p, before: p.current.rendering.Find(t.ID), tried: map[[sha256.Size]byte]error{}}
 	s.trustsRendering = t.MatchesCluster || p.Source.Helm == nil || p.Source.Helm.Incomplete == ""
 	if err := s.chooseSettings(t); err != nil {
 		return nil, Result{ID: t.ID, Outcome: Refused, Reason: err}
@@ -177,7 +202,7 @@ func (s *search) chooseSettings(t Target) (err error) {
 		return err
 	}
 	if t.ByHand && values.limit.Cmp(t.Limit) != 0 {
-		return fmt.Errorf("a limit of %s would cost the pod its whole CPUs or change its QoS class; use --limit %s",
+		return fmt.Errorf("a limit of %s would change the pod's QoS class; use --limit %s",
 			&t.Limit, s.acceptedLimit(s.before, values.limit))
 	}
 
@@ -269,18 +294,15 @@ func (s *search) proposals(ctx context.Context, from *state) iter.Seq[proposal] 
 func (s *search) tryProposal(ctx context.Context, from *state, p proposal) *solution {
 	needsFallback := true
 	var editedContainer *manifest.Container
-	for _, spell := range p.spellings() {
-		next := s.renderProposal(ctx, from, p, spell)
-		if next == nil {
-			continue
-		}
-
+	for next := range s.renderSpellings(ctx, from, p) {
 		needsFallback = false
 		remaining := s.pendingSettings(next)
 		madeProgress := len(remaining) < len(s.pendingSettings(from))
 		if !madeProgress {
 			continue
 		}
+
+		s.reachedLimit = true
 		if err := s.checkOwnResources(next); err != nil {
 			s.recordFailure(replacesResources, fmt.Errorf("the edit of %s %w", p.file.Name, err))
 			needsFallback = true
@@ -309,35 +331,62 @@ func (s *search) tryProposal(ctx context.Context, from *state, p proposal) *solu
 	return nil
 }
 
-// renderProposal renders a proposal. It returns nil if the rendering fails, or if the same edit was tried
-// before.
-func (s *search) renderProposal(ctx context.Context, from *state, p proposal, spell spelling) *state {
+// renderSpellings yields the result of a proposal with each spelling that renders and was not tried before. A chart
+// may accept only some spellings, so a failure counts only if none of them renders.
+func (s *search) renderSpellings(ctx context.Context, from *state, p proposal) iter.Seq[*state] {
+	return func(yield func(*state) bool) {
+		var firstErr error
+		renders := false
+		try := func(spell spelling) bool {
+			next, err := s.renderProposal(ctx, from, p, spell)
+			firstErr = cmp.Or(firstErr, err)
+			renders = renders || err == nil
+
+			return next == nil || yield(next)
+		}
+
+		for _, spell := range p.spellings() {
+			if !try(spell) {
+				return
+			}
+		}
+		if renders || p.isGuess {
+			return
+		}
+
+		try(asMillicores)
+		if !renders {
+			s.recordFailure(renderingFails, fmt.Errorf("the edit of %s does not render: %w", p.file.Name, firstErr))
+		}
+	}
+}
+
+// renderProposal renders a proposal, and returns the error of that rendering. The state is nil after any failure, and
+// if the same edit was tried before.
+func (s *search) renderProposal(ctx context.Context, from *state, p proposal, spell spelling) (*state, error) {
 	text, err := p.edit(from.changes.Text(p.file), spell)
 	if err != nil {
 		s.recordFailure(cannotEdit, fmt.Errorf("%s: %w", p.file.Name, err))
-		return nil
+		return nil, err
 	}
 	next := &state{changes: maps.Clone(from.changes), notes: s.withNotes(from.notes, p)}
 	next.changes[p.file] = text
 
 	key := s.hashChanges(next.changes)
-	if s.tried[key] {
-		return nil
+	if err, tried := s.tried[key]; tried {
+		return nil, err
 	}
-	s.tried[key] = true
 
 	next.rendering, err = s.render(ctx, render.Input{Changes: next.changes})
-	var other *render.OtherWorkloadError
-	switch {
-	case err == nil:
-		return next
-	case errors.As(err, &other):
+	s.tried[key] = err
+	if _, changesOther := errors.AsType[*render.OtherWorkloadError](err); changesOther {
 		s.recordFailure(harmfulEffect, fmt.Errorf("the edit of %s %w", p.file.Name, err))
-	case !p.isGuess:
-		s.recordFailure(renderingFails, fmt.Errorf("the edit of %s does not render: %w", p.file.Name, err))
+	}
+	if err != nil {
+		return nil, err
 	}
 
-	return nil
+	return next, nil
 }
 
 // hashChanges identifies the contents of all edited files.

@@ -60,7 +60,7 @@ func listCaveats(w *source.Workload) []caveat {
 	add(w.EstimateIsStep, "(step)",
 		"The estimate is capped, and may not be enough. Measure again after you raise the limit.")
 	add(r.RequestEqualsLimit, "(request)",
-		"The CPU request equals the limit. A higher request needs room on the node, and a Guaranteed pod becomes Burstable if only the limit rises.")
+		"The CPU request equals the limit. Keep the request, because a higher request needs room on the node. A Guaranteed pod then becomes Burstable.")
 	add(r.AbovePodLimit, "(pod limit)",
 		"The estimate exceeds the pod-level CPU limit. Raise that limit in spec.resources too.")
 	add(r.AboveNode, "(node)",

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
@@ -47,8 +48,8 @@ func TestThePrintedTimeRangeCanBePasted(t *testing.T) {
 // A Guaranteed Deployment with an autoscaler, the strategy Recreate and two further problems has the longest answer.
 func TestAnAnswerIsShort(t *testing.T) {
 	const (
-		command  = "kubectl set resources deployment/ledger -n shop -c app --limits=cpu=1100m --requests=cpu=1100m"
-		cheap    = "kubectl set resources deployment/ledger -n shop -c app --limits=cpu=1100m --requests=cpu=100m"
+		command  = "kubectl set resources deployment/ledger -n shop -c app --limits=cpu=1100m"
+		second   = command + " --requests=cpu=1100m"
 		downtime = "Warning: the strategy is Recreate, so the rollout terminates all pods at once and causes downtime."
 	)
 	l := &v1alpha1.WorkloadWhisper{Spec: v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "ledger", ContainerName: "app", Finding: v1alpha1.LimitUntold}}
@@ -56,11 +57,11 @@ func TestAnAnswerIsShort(t *testing.T) {
 	l.Namespace, l.Status.Phase, l.Status.Recommendations = "shop", v1alpha1.Active, []v1alpha1.Recommendation{{
 		Action: "raise_and_remeasure", SuggestedValue: "1100m", LimitKind: string(limit.Backlog), Command: command, Warnings: downtime, Predicted: &v1alpha1.PredictedRatio{AfterRatio: 0.01},
 		Reason:      limit.BacklogReason + " " + downtime,
-		Explanation: limit.BacklogReason,
-		Effect:      "The CPU limit and the request change to 1100m, so that the pod keeps the QoS class Guaranteed. All pods are terminated at once, and the new pods start after that.",
-		KeepRequest: &v1alpha1.KeepRequest{Request: "100m", Command: cheap,
-			Reason: "The container uses 8m on average. To reserve 100m instead of 1100m, keep the request. The pod then becomes Burstable, so it can be evicted earlier."},
-	}, {Action: "review_horizontal_pod_autoscaler", SuggestedValue: "averageUtilization: 6", Reason: "HorizontalPodAutoscaler ledger adds replicas at 60% of the CPU request."},
+		Explanation: limit.BacklogReason + " The CPU request stays 100m, so the Guaranteed pod becomes Burstable, which can be evicted earlier.",
+		Effect:      "Only the CPU limit changes, to 1100m. All pods are terminated at once, and the new pods start after that.",
+		StayGuaranteed: &v1alpha1.StayGuaranteed{Command: second, Reason: "To stay Guaranteed, raise the request to 1100m too. " + change.NeedsRoom("cpu", 1100) +
+			" HorizontalPodAutoscaler ledger then needs a target of 5% instead of 60%."},
+	},
 		{Action: "set_memory_requests", SuggestedValue: "64Mi"}}
 	var pods []*v1alpha1.KernelWhisper
 	for _, signal := range []v1alpha1.SignalType{"cpu_starvation", "container_restart"} {
@@ -82,7 +83,7 @@ func TestAnAnswerIsShort(t *testing.T) {
 		if width == 0 || width == 120 {
 			assert.LessOrEqual(t, strings.Count(text, "\n"), 16)
 		}
-		for _, once := range []string{command + "\n", cheap + "\n", "downtime", "averageUtilization"} {
+		for _, once := range []string{command + "\n", second + "\n", "downtime", "Burstable"} {
 			assert.Equal(t, 1, strings.Count(text, once), once)
 		}
 		assert.NotContains(t, text, "64Mi")

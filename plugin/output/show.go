@@ -132,7 +132,7 @@ func describeDefault(w *source.Workload) string {
 	return "The manifest has no CPU limit, so the limit is the default of " + w.DefaultOf + "."
 }
 
-// actionFacts returns the recommended action, the changes that it makes necessary, and its cheaper alternative.
+// actionFacts returns the recommended action, the changes that it makes necessary, and its alternatives.
 // A joint command, which may be nil, replaces the action's command.
 func (p Printer) actionFacts(a summary.Answer, joint *source.JointCommand) (all []fact) {
 	if action := a.Action; action != nil {
@@ -159,8 +159,8 @@ func (p Printer) actionFacts(a summary.Answer, joint *source.JointCommand) (all 
 	for _, action := range a.Together {
 		all = append(all, titledFact("Then", action))
 	}
-	if action := a.Cheaper; action != nil {
-		all = append(all, fact{label: "Cheaper", lines: []string{action.Reason}, command: action.Command})
+	if action := a.Action; action != nil && action.Guaranteed != nil {
+		all = append(all, fact{label: "Instead", lines: []string{action.Guaranteed.Reason}, command: action.Guaranteed.Command})
 	}
 	if action := a.Lower; action != nil {
 		all = append(all, fact{label: "Lower", lines: []string{action.Reason}, command: action.Command})

@@ -5,12 +5,10 @@ import (
 	"log/slog"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -18,30 +16,8 @@ import (
 
 // UpdateAdvice makes the advice of findings safe to print. Every command that shows advice must call it.
 func (c *Cluster) UpdateAdvice(ctx context.Context, containers []*Workload) {
-	c.recheckFit(ctx, containers)
 	c.adviseOnTemplates(ctx, containers)
 	NewLiveReader(c.API).DropOutdated(ctx, containers...)
-}
-
-// recheckFit replaces the advice to raise a request if the room on the nodes has been taken since the operator's
-// check, for example by the command for another workload. If the user may not read the nodes, that check stands.
-func (c *Cluster) recheckFit(ctx context.Context, containers []*Workload) {
-	for _, w := range containers {
-		request := change.CPURequestIn(owner.CanonicalKind(w.Kind), w.Patch)
-		if w.SetTo == "" || request == 0 {
-			continue
-		}
-
-		template, err := c.readTemplate(ctx, w)
-		if err != nil || template.Target == nil {
-			continue
-		}
-
-		plan := change.NewPlanner(*template.Target).LimitWithRequest(corev1.ResourceCPU, limit.Millicores(w.RecommendedCores()), request)
-		if plan.Misfit != nil && plan.Misfit.Unknown == nil {
-			w.AdviseOnTemplate(workload.TemplateOf(template), time.Now())
-		}
-	}
 }
 
 // adviseOnTemplates replaces the advice to resize one pod with the advice for its workload's template. The operator

@@ -57,9 +57,6 @@ func TestPrintedCommands(t *testing.T) {
 			}
 			require.NoError(t, b.api.Create(t.Context(), p))
 			want := int64(3200) // as limit.Counters estimates without throttled seconds
-			if p.Status.QOSClass == corev1.PodQOSGuaranteed {
-				want = 3000 // A limit in whole CPUs gets no margin.
-			}
 			// An alert does not carry the QoS class.
 			o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipMetricsLie","namespace":%q,"pod":%q,"container":"app"`, ns, name),
 				`"throttle_percentage":"50","limit_cores":"1"`)

@@ -174,13 +174,14 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 		assert.Equal(t, []string{"Namespace", "Namespace"}, []string{r.CappedBy, own.Status.Recommendations[0].CappedBy})
 	})
 
-	t.Run("a Guaranteed pod may keep its request", func(t *testing.T) {
+	t.Run("a Guaranteed pod keeps its request at first", func(t *testing.T) {
 		e := predicted(b.web(t, "ledger", "200m", "200m", nil))
 		e.WorkloadKind, e.WorkloadName, e.ActualCPUUsage = "Deployment", "web", new(0.008)
 		o.send(t, e)
 		r := v1alpha1.ForCPULimit(b.awaitWorkload(t, "ledger", webApp, recommends("750m")).Status.Recommendations)
-		require.NotNil(t, r.KeepRequest)
-		for command, request := range map[string]string{r.Command: "750m", r.KeepRequest.Command: "200m"} {
+		require.NotNil(t, r.StayGuaranteed)
+		for _, step := range [][2]string{{r.Command, "200m"}, {r.StayGuaranteed.Command, "750m"}} {
+			command, request := step[0], step[1]
 			_, err := b.run(t.Context(), command)
 			require.NoError(t, err, command)
 			d := deploymentIn("ledger")

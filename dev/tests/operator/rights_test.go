@@ -51,8 +51,6 @@ func TestPermissionsAreNeeded(t *testing.T) {
 	for _, kind := range []string{"Deployment", "StatefulSet", "DaemonSet", "ReplicaSet", "CronJob", "Job", "Rollout"} {
 		o.tooLow(t, ns, kind, "1.2")
 	}
-	b.kubectl(t, "-n", ns, "set", "resources", "deployment/web", "--limits=cpu=200m,memory=64Mi")
-	o.tooLow(t, ns, "Deployment", "1.2") // The operator lists nodes to check that the Guaranteed pod's larger request fits.
 	for _, label := range []string{"deployment", "statefulset", "daemonset", "replicaset", "cronjob", "job_name", "rollout"} {
 		o.alert(t, fmt.Sprintf(`"alertname":"Slow_%s","namespace":"shop",%[1]q:"web"`, label), "")
 	}

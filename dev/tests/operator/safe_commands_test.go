@@ -342,6 +342,7 @@ func (c *trial) follow(all []v1alpha1.Recommendation) uint64 {
 			commands = append(commands, r.Command)
 			p := c.run(r.Command)
 			c.checkAnnounced(r, p)
+			c.checkRoom(r, p)
 			if !strings.Contains(r.Action, "memory") {
 				after = p
 			}
@@ -356,6 +357,29 @@ func (c *trial) follow(all []v1alpha1.Recommendation) uint64 {
 		c.checkAutoscaler(target, after)
 	}
 	return uint64(len(commands))
+}
+
+// checkRoom checks that the command for a limit needs no more room on the nodes, unless a LimitRange forces that. It
+// also runs the command that stays Guaranteed.
+func (c *trial) checkRoom(r v1alpha1.Recommendation, after *corev1.Pod) {
+	t := c.t
+	grows := func(p *corev1.Pod) bool {
+		return usage(p, "cpu") > usage(c.before, "cpu") || usage(p, "memory") > usage(c.before, "memory")
+	}
+	hasRatio := slices.ContainsFunc(c.limitRange, func(item corev1.LimitRangeItem) bool { return len(item.MaxLimitRequestRatio) > 0 })
+
+	assert.Equal(t, grows(after), strings.Contains(r.Warnings, "did not check the nodes"), r.Warnings)
+	assert.Equal(t, c.before.Status.QOSClass != after.Status.QOSClass, strings.Contains(r.Reason, "becomes Burstable"), r.Reason)
+	if !strings.HasSuffix(r.Action, "_requests") && !hasRatio {
+		assert.False(t, grows(after), "the command for a limit raises a request: %s", r.Command)
+	}
+
+	if second := r.StayGuaranteed; second != nil {
+		p := c.run(second.Command)
+		assert.Equal(t, corev1.PodQOSGuaranteed, p.Status.QOSClass)
+		assert.Equal(t, c.resources(&after.Spec).Limits, c.resources(&p.Spec).Limits)
+		assert.Equal(t, grows(p), strings.Contains(second.Reason, "did not check the nodes"), second.Reason)
+	}
 }
 
 // checkAutoscaler checks that the recommended target keeps the usage at which the autoscaler adds
@@ -396,14 +420,8 @@ func (c *trial) run(commands ...string) *corev1.Pod {
 		require.NoError(t, err)
 		require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(c.object), c.object))
 		after = c.rollOut()
-		assert.Equal(t, c.before.Status.QOSClass, after.Status.QOSClass)
-		if isWhole := func(p *corev1.Pod) bool { return containerApp(&p.Spec).Resources.Limits.Cpu().MilliValue()%1000 == 0 }; c.container != "" && after.Status.QOSClass == corev1.PodQOSGuaranteed && isWhole(c.before) {
-			assert.True(t, isWhole(after), "the container loses its whole CPUs")
-		}
-		for name, allocatable := range smallNode {
-			if request := usage(after, name); after.Spec.NodeSelector["size"] == "small" && request > usage(c.before, name) {
-				assert.LessOrEqual(t, request, allocatable.MilliValue(), "the pod does not fit on its node")
-			}
+		if c.before.Status.QOSClass != corev1.PodQOSGuaranteed {
+			assert.Equal(t, c.before.Status.QOSClass, after.Status.QOSClass)
 		}
 	}
 	rest, want := c.template.DeepCopy(), c.original.DeepCopy()

@@ -315,6 +315,9 @@ type Evidence struct {
 	// Starting is true while the container's startup may be the only cause of the throttling.
 	Starting bool `json:"starting,omitempty"`
 
+	// ExclusiveCPUs is true if the container is pinned to as many CPUs as its limit.
+	ExclusiveCPUs bool `json:"exclusiveCPUs,omitempty"`
+
 	// NodeCPUs is the number of CPUs that the node's containers can run on.
 	//
 	// +kubebuilder:validation:Minimum=0
@@ -693,9 +696,21 @@ type Recommendation struct {
 	//
 	// +kubebuilder:validation:MaxLength=4096
 	Warnings string `json:"warnings,omitempty"`
-	// KeepRequest is a cheaper way to set the same CPU limit in a Guaranteed pod. It is present if
-	// the request would otherwise grow to several times the usage, or be rejected.
+	// StayGuaranteed is the other way to set the same limit. It is present if the recommendation keeps the
+	// request, and so makes a Guaranteed pod Burstable.
+	StayGuaranteed *StayGuaranteed `json:"stayGuaranteed,omitempty"`
+	// KeepRequest is only in findings from earlier releases, whose command raised the request.
 	KeepRequest *KeepRequest `json:"keepRequest,omitempty"`
+}
+
+// StayGuaranteed is a change that raises the request together with the limit. Apply either this change or the
+// recommendation that contains it.
+type StayGuaranteed struct {
+	// Reason says how much room each pod then needs. Nobody has checked that the nodes have this room.
+	Reason Text `json:"reason,omitempty"`
+	// Command applies the change to the pod template. It is absent if the workload's source must be
+	// changed instead.
+	Command Text `json:"command,omitempty"`
 }
 
 // KeepRequest is a change that raises the CPU limit but keeps the request, so that a Guaranteed pod

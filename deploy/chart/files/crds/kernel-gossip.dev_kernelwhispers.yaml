@@ -212,6 +212,10 @@ spec:
                       only if that loss is harmful, and throttling explains most of it.
                     minimum: 0
                     type: number
+                  exclusiveCPUs:
+                    description: ExclusiveCPUs is true if the container is pinned
+                      to as many CPUs as its limit.
+                    type: boolean
                   kernelInstrumented:
                     description: |-
                       KernelInstrumented is true if values were measured with eBPF, not only read from
@@ -1441,9 +1445,8 @@ spec:
                       maxLength: 1024
                       type: string
                     keepRequest:
-                      description: |-
-                        KeepRequest is a cheaper way to set the same CPU limit in a Guaranteed pod. It is present if
-                        the request would otherwise grow to several times the usage, or be rejected.
+                      description: KeepRequest is only in findings from earlier releases,
+                        whose command raised the request.
                       properties:
                         command:
                           description: |-
@@ -1511,6 +1514,23 @@ spec:
                         words in upper case are placeholders.
                       maxLength: 1024
                       type: string
+                    stayGuaranteed:
+                      description: |-
+                        StayGuaranteed is the other way to set the same limit. It is present if the recommendation keeps the
+                        request, and so makes a Guaranteed pod Burstable.
+                      properties:
+                        command:
+                          description: |-
+                            Command applies the change to the pod template. It is absent if the workload's source must be
+                            changed instead.
+                          maxLength: 1024
+                          type: string
+                        reason:
+                          description: Reason says how much room each pod then needs.
+                            Nobody has checked that the nodes have this room.
+                          maxLength: 1024
+                          type: string
+                      type: object
                     suggestedValue:
                       description: |-
                         SuggestedValue is the new value, usually a quantity such as 1500m. The field "reason"
