@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"math"
@@ -208,7 +209,7 @@ func (o *options) validate() error {
 		u, err := url.Parse(o.operator.URL)
 		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 		if !isHTTP || u.Host == "" {
-			return fmt.Errorf("--whisper.url=%q: must be a URL such as http://kernel-gossip-operator.kernel-gossip:8080", o.operator.URL)
+			return errors.New("--whisper.url must be a URL such as http://kernel-gossip-operator.kernel-gossip:8080")
 		}
 	}
 

@@ -96,7 +96,7 @@ func newApp() (*kingpin.Application, *options) {
 	app.Flag("otlp.listen-address", "Accept OTLP over gRPC on this address, e.g. :4317. Uses the TLS settings of --web.config.file and the token of --web.bearer-token-file.").
 		StringVar(&o.otlpAddress)
 
-	app.Flag("whisper.ttl", "Delete an object this long after it was last reported; 0 disables this.").
+	app.Flag("whisper.ttl", "Delete an object this long after it was last reported; 0 disables this. Objects that users created are never deleted.").
 		Default("168h").DurationVar(&o.retention.TTL)
 	app.Flag("whisper.resolved-ttl", "Delete a KernelWhisper this long after it was resolved.").
 		Default("24h").DurationVar(&o.retention.ResolvedTTL)

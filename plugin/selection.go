@@ -3,10 +3,10 @@ package plugin
 import (
 	"os"
 	"path/filepath"
-	"strings"
 
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/plugin/output"
 )
 
@@ -26,7 +26,7 @@ func (o *options) selection() output.Selection {
 	add(clientcmd.RecommendedConfigPathFlag, absolutePath(o.kubeconfig))
 	add(clientcmd.FlagContext, o.kubectl.CurrentContext)
 	add(clientcmd.FlagClusterName, o.kubectl.Context.Cluster)
-	add(clientcmd.FlagAPIServer, withoutCredentials(cluster.Server))
+	add(clientcmd.FlagAPIServer, printable.URL(cluster.Server))
 	add(clientcmd.FlagTLSServerName, cluster.TLSServerName)
 	add(clientcmd.FlagCAFile, absolutePath(cluster.CertificateAuthority))
 	if cluster.InsecureSkipTLSVerify {
@@ -41,8 +41,8 @@ func (o *options) selection() output.Selection {
 	forKubectl := len(flags)
 
 	store := o.cluster.Prometheus
-	add(clientcmd.FlagProxyURL, withoutCredentials(cluster.ProxyURL))
-	add("prometheus-url", withoutCredentials(store.URL))
+	add(clientcmd.FlagProxyURL, printable.URL(cluster.ProxyURL))
+	add("prometheus-url", printable.URL(store.URL))
 	add("prometheus-service", o.prometheusService)
 	add("prometheus-http-config", absolutePath(store.HTTPConfig))
 	add("prometheus-cluster", store.Cluster)
@@ -59,20 +59,4 @@ func absolutePath(path string) string {
 		return path
 	}
 	return absolute
-}
-
-// withoutCredentials removes the user, the password and the query from a URL. The scheme is optional, as it is
-// for kubectl.
-func withoutCredentials(address string) string {
-	scheme := ""
-	if before, after, found := strings.Cut(address, "://"); found {
-		scheme = before + "://"
-		address = after
-	}
-
-	address, _, _ = strings.Cut(address, "?")
-	address, _, _ = strings.Cut(address, "#")
-	authority, _, _ := strings.Cut(address, "/")
-
-	return scheme + address[strings.LastIndex(authority, "@")+1:]
 }

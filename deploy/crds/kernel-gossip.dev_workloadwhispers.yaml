@@ -914,8 +914,9 @@ spec:
                     maxLength: 16
                     type: string
                   setTo:
-                    description: SetTo is the recommended limit, e.g. 1000m.
-                    maxLength: 16
+                    description: SetTo is the recommended limit, e.g. 1000m. It ends
+                      in "(not verified)" if spec.unverified is true.
+                    maxLength: 32
                     type: string
                   throttled:
                     description: Throttled is the share of throttled periods, e.g.

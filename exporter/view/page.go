@@ -16,6 +16,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/live"
 )
 
@@ -112,6 +113,13 @@ func (p *Page) serveJSON(w http.ResponseWriter, namespace string) {
 	if ranking == nil {
 		http.Error(w, "nothing has been sampled yet", http.StatusServiceUnavailable)
 		return
+	}
+
+	if namespace != "" {
+		for i := range ranking.Containers {
+			r := &ranking.Containers[i]
+			r.TakenBy = cause.HidePod(r.TakenBy, cause.OnlyNamespace(namespace))
+		}
 	}
 
 	w.Header().Set("Content-Type", "application/json")

@@ -176,7 +176,8 @@ func describeNeighbors(c *sampler.Container) []string {
 			subject.CgroupPath = c.Container
 		}
 		// Without earlier counters to subtract, Waiting returns the totals.
-		if causes := cause.AttributeWaiting(subject, c.Waiting(sampler.WaitGroups{}, nil)).Sentence(); causes != "" {
+		contention := cause.HidePods(c.Waiting(sampler.WaitGroups{}, nil), cause.OnlyNamespace(c.Namespace))
+		if causes := cause.AttributeWaiting(subject, contention).Sentence(); causes != "" {
 			sentences = append(sentences, "The container has waited for a CPU. "+causes+".")
 		}
 	}
@@ -191,7 +192,7 @@ func neighborName(c *sampler.Container, n sampler.Neighbour) string {
 	case sampler.Neighbour{Container: sampler.OtherNeighbour}:
 		return "many others"
 	}
-	return n.String()
+	return cause.HidePod(n.String(), cause.OnlyNamespace(c.Namespace))
 }
 
 // hostNoun returns the word for the machine on which a container runs.

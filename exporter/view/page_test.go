@@ -437,7 +437,7 @@ func TestVerdict(t *testing.T) {
 		{"in part", throttled(20*time.Second, new(time.Minute)), []string{throttledSentence, "Other workloads used the CPU for 60% of the throttled time."}},
 		{"busy CPU", throttled(0, new(time.Minute)), []string{throttledSentence, "Other workloads used the CPU for 100% of the throttled time."}},
 		{"not measured", throttled(0, nil), []string{throttledSentence}},
-		{"a neighbour", waiting(sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by ci/build-1/make."}},
+		{"a neighbour", waiting(sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by a pod in another namespace."}},
 		{"the node", waiting(sampler.Neighbour{Container: sampler.NodeNeighbour}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by the node's own threads."}},
 	} {
 		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, append(describeThrottling(&tc.of), describeNeighbors(&tc.of)...)) })

@@ -80,10 +80,14 @@ func (b *bed) exists(o client.Object) bool {
 
 func (b *bed) told() int { return strings.Count(b.news.String(), "\n") }
 
+func operatorsLabels() map[string]string {
+	return map[string]string{finding.LabelManagedBy: finding.ManagedBy}
+}
+
 // whisper returns a KernelWhisper as the intake writes it, last reported a minute ago.
 func whisper() *v1alpha1.KernelWhisper {
 	return &v1alpha1.KernelWhisper{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0-kw", UID: "w", Generation: 1, CreationTimestamp: *at(-2 * time.Hour)},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0-kw", UID: "w", Labels: operatorsLabels(), Generation: 1, CreationTimestamp: *at(-2 * time.Hour)},
 		Spec: v1alpha1.KernelWhisperSpec{
 			SignalType: "cpu_throttle", PodName: "web-0", ContainerName: "app", PodUID: "p", Source: v1alpha1.SourceEBPF,
 			Evidence: v1alpha1.Evidence{ThrottlePercentage: new(92.3)},
@@ -115,6 +119,10 @@ func TestRequeueAndExpiryTimes(t *testing.T) {
 		"being deleted": {func(w *v1alpha1.KernelWhisper) {
 			w.Finalizers, w.DeletionTimestamp, w.Status.LastSeen = []string{"someone.example/else"}, at(-time.Minute), at(-time.Hour)
 		}, false, 0},
+		"stale, but a user's": {func(w *v1alpha1.KernelWhisper) {
+			w.Labels = nil
+			w.Status.LastSeen = at(-time.Hour)
+		}, false, podCheckInterval},
 		"never reported, created long ago": {func(w *v1alpha1.KernelWhisper) { w.Status.LastSeen = nil }, true, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -233,7 +241,7 @@ func TestAnalysisWaitsForIntake(t *testing.T) {
 }
 
 func TestBirths(t *testing.T) {
-	o := &v1alpha1.PodBirthCertificate{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0-birth", CreationTimestamp: *at(-10 * time.Minute)}}
+	o := &v1alpha1.PodBirthCertificate{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0-birth", Labels: operatorsLabels(), CreationTimestamp: *at(-10 * time.Minute)}}
 	b := newBed(t, interceptor.Funcs{}, o)
 	assert.Equal(t, 50*time.Minute+time.Millisecond, b.look(o))
 	b.Retention.TTL = 0
@@ -259,7 +267,7 @@ func TestActiveWhispersAreExported(t *testing.T) {
 	w, second := whisper(), whisper()
 	second.Name, second.UID = "by-hand", "s"
 	b := newBed(t, interceptor.Funcs{}, w, second, pod())
-	const metric = `# HELP kernel_gossip_operator_active_whispers Active KernelWhispers. In a cluster, only the replica that holds the lease exposes this metric.
+	const metric = `# HELP kernel_gossip_operator_active_whispers Active KernelWhispers, except unverified ones. In a cluster, only the replica that holds the lease exposes this metric.
 # TYPE kernel_gossip_operator_active_whispers gauge
 kernel_gossip_operator_active_whispers{container="app",namespace="shop",pod="web-0",severity="",signal_type="cpu_throttle"} `
 	expect := func(value string) {
@@ -274,6 +282,12 @@ kernel_gossip_operator_active_whispers{container="app",namespace="shop",pod="web
 
 	require.NoError(t, b.client.Delete(t.Context(), second))
 	b.look(second)
+	expect("1")
+
+	forged := whisper()
+	forged.Name = "forged"
+	forged.Spec.Unverified = true
+	b.Metrics.Active.See(forged)
 	expect("1")
 
 	w.Status.Phase, w.Status.ResolvedAt = v1alpha1.Resolved, at(-30*time.Second)

@@ -66,7 +66,7 @@ func TestBudgetsAreExported(t *testing.T) {
 }
 
 func TestWorkloadsEndAndExpire(t *testing.T) {
-	w := &v1alpha1.WorkloadWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "deployment.web.app"}}
+	w := &v1alpha1.WorkloadWhisper{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "deployment.web.app", Labels: operatorsLabels()}}
 	w.Spec = v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app"}
 	w.Status.Phase, w.Status.LastSeen = v1alpha1.Active, at(-time.Hour)
 	b := newBed(t, interceptor.Funcs{}, w, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}})

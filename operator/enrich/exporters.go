@@ -23,6 +23,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/input"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
 const (
@@ -66,7 +67,7 @@ func (h HTTP) Open() (*HTTP, error) {
 		u, err := url.Parse(h.URL)
 		isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 		if !isHTTP || u.Host == "" {
-			return nil, fmt.Errorf("--exporter.url %q is not of the form http://host:port", h.URL)
+			return nil, errors.New("--exporter.url is not of the form http://host:port")
 		}
 	}
 
@@ -147,7 +148,7 @@ func (h *HTTP) Record(ctx context.Context, q *Query) (event.Record, error) {
 	r, err := h.fetchRecord(ctx, baseURL, q)
 	if err != nil {
 		h.exporters.Remove(q.Pod.Node) // the exporter's pod may have been replaced
-		return r, fmt.Errorf("the exporter at %s did not respond: %w", baseURL, err)
+		return r, fmt.Errorf("the exporter at %s did not respond: %w", printable.URL(baseURL), printable.RequestError(err))
 	}
 
 	return r, nil
@@ -253,9 +254,9 @@ func (h *HTTP) Records(ctx context.Context, q *Query) (records []event.Record, m
 
 			switch steps := countSteps(r); {
 			case err != nil:
-				missing = append(missing, fmt.Sprintf("the exporter at %s did not respond: %s", baseURL, err))
+				missing = append(missing, fmt.Sprintf("the exporter at %s did not respond: %s", printable.URL(baseURL), printable.RequestError(err)))
 			case steps > stepsLeft:
-				missing = append(missing, fmt.Sprintf("the record from %s was left out, because the records of all nodes are too large", baseURL))
+				missing = append(missing, fmt.Sprintf("the record from %s was left out, because the records of all nodes are too large", printable.URL(baseURL)))
 			default:
 				stepsLeft -= steps
 				records = append(records, r)

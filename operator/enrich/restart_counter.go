@@ -62,8 +62,13 @@ func newCounter(registry prometheus.Registerer, now func() time.Time) *counter {
 	return c
 }
 
-// countRestart counts a restart, unless that restart has been counted before.
+// countRestart counts a restart, unless that restart has been counted before. Alerts read these metrics, so an
+// unverified report does not count.
 func (c *counter) countRestart(signal event.Signal, restart evidence.Restart) {
+	if signal.Unverified {
+		return
+	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

@@ -69,11 +69,15 @@ func setColumns(w *v1alpha1.KernelWhisper) {
 
 	harm.AddColumns(&w.Status.Columns, w.Status.Impact, e.ActualCPUCores)
 
-	if w.Spec.SignalType != event.TypeMemoryPressure {
-		return
+	if w.Spec.SignalType == event.TypeMemoryPressure {
+		setMemoryColumns(w)
 	}
 
-	memory := evidence.DecodeMemory(e.Values)
+	w.Status.Columns.MarkIfUnverified(w.Spec.Unverified)
+}
+
+func setMemoryColumns(w *v1alpha1.KernelWhisper) {
+	memory := evidence.DecodeMemory(w.Spec.Evidence.Values)
 	limit := memory.LimitBytes.Or(0)
 	if memory.Shortage() != evidence.ScopeNode {
 		limit = cmp.Or(limit, memory.OOMLimitBytes.Or(0))

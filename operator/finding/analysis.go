@@ -23,7 +23,11 @@ func Advise(w *v1alpha1.KernelWhisper) advice.Advice { return advice.For(advice.
 // source, that source's next report restores the entry.
 func AnalyseStatus(w *v1alpha1.KernelWhisper, now time.Time) {
 	st := &w.Status
-	st.Recommendations = Advise(w).Recommendations
+	// Without a measurement, the operator has no advice that could replace the user's.
+	neverMeasured := w.Spec.SignalType == event.TypeCPUThrottle && w.Spec.Evidence.ThrottlePercentage == nil && st.Columns.Throttled == ""
+	if !neverMeasured {
+		st.Recommendations = Advise(w).Recommendations
+	}
 	st.Reporter = "" // There is no verified reporter, because anyone may have written the spec.
 	setColumns(w)
 

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
@@ -76,6 +77,7 @@ func MergeWhisper(old *v1alpha1.KernelWhisper, name string, p Pod, signals []eve
 			w.Status.PreviousLimit = nil
 		}
 
+		s = hideOtherNamespaces(s)
 		crashLoop := inCrashLoop(w, p, s)
 		p.setMetadata(&w.ObjectMeta, name, s)
 		setSubject(w, p, s)
@@ -111,6 +113,21 @@ func horizonOf(s event.Signal, now time.Time) time.Time {
 // Predates reports whether a signal is older than a stored time, which may be nil. A time in the future does not count.
 func Predates(s event.Signal, stored *metav1.Time, now time.Time) bool {
 	return stored != nil && s.Timestamp.Before(stored.Time) && !stored.After(horizonOf(s, now))
+}
+
+// hideOtherNamespaces removes the names of other namespaces' pods from a signal, because everybody who may view the
+// signal's namespace can read its finding and its Events.
+func hideOtherNamespaces(s event.Signal) event.Signal {
+	visible := cause.OnlyNamespace(s.Namespace)
+	s.Contention = cause.HidePods(s.Contention, visible)
+
+	if s.Process != nil && s.Process.Event == "kill" {
+		sender := *s.Process // Copies of the signal share the original.
+		sender.Detail = cause.HidePod(sender.Detail, visible)
+		s.Process = &sender
+	}
+
+	return s
 }
 
 // setSubject records in the spec what a signal is about.
@@ -387,10 +404,9 @@ func mergeReported(existing []v1alpha1.Reported, updates ...v1alpha1.Reported) [
 	return all
 }
 
-// addReportedUsage adds the CPU usage from another source to the evidence of an active finding. It does
-// not change evidence that a user wrote.
+// addReportedUsage adds the CPU usage from another source to the evidence of an active finding.
 func addReportedUsage(w *v1alpha1.KernelWhisper, r event.Reported) {
-	if w.Spec.DetectedAt == nil || w.Spec.Source == v1alpha1.SourceManual || w.Status.Phase != v1alpha1.Active {
+	if w.Spec.DetectedAt == nil || w.Status.Phase != v1alpha1.Active {
 		return
 	}
 

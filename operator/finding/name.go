@@ -39,12 +39,14 @@ func KeyOf(s event.Signal) Key {
 	return id
 }
 
-// Is reports whether w belongs to the key. An earlier pod with the same name also matches.
+// Is reports whether w belongs to the key. An earlier pod with the same name also matches. An object that a
+// user created belongs to no key, so reports never change it.
 func (id Key) Is(w *v1alpha1.KernelWhisper) bool {
 	return w.Spec.PodName == id.Pod &&
 		w.Spec.ContainerName == id.Container &&
 		string(w.Spec.SignalType) == id.Signal &&
-		w.Spec.AlertName == id.Alert
+		w.Spec.AlertName == id.Alert &&
+		IsOperators(w)
 }
 
 // WhisperNames returns the possible names for a key, in order of preference:

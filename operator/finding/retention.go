@@ -135,6 +135,10 @@ func (r Retention) endSilentSources(w *v1alpha1.KernelWhisper, now time.Time) {
 
 // ExpiresAt returns when to delete an object. The zero time means never.
 func (r Retention) ExpiresAt(o metav1.Object) time.Time {
+	if !IsOperators(o) {
+		return time.Time{}
+	}
+
 	from := o.GetCreationTimestamp().Time
 	ttl := r.TTL
 	switch o := o.(type) {

@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/prometheus/client_golang/api"
 )
 
@@ -28,15 +29,25 @@ const (
 // client library would drop parameters from its base address when it falls back from POST to GET.
 type requester struct {
 	api.Client
-	addressParams url.Values    // the parameters of the configured address
-	pause         time.Duration // before the first retry
+	addressParams url.Values        // the parameters of the configured address
+	secrets       *strings.Replacer // removes the keys of the configured address from a text
+	pause         time.Duration     // before the first retry
 	// omitPartialParams is true once the server has rejected the parameters about partial results, as Google's
 	// managed Prometheus does.
 	omitPartialParams atomic.Bool
 }
 
-// Do implements api.Client. It returns the result of the last attempt.
+// Do implements api.Client. Neither an error nor an error response shows the keys in the address.
 func (r *requester) Do(ctx context.Context, request *http.Request) (*http.Response, []byte, error) {
+	response, body, err := r.sendWithRetries(ctx, request)
+	if err == nil && !isResult(response, body) {
+		body = []byte(r.secrets.Replace(string(body)))
+	}
+	return response, body, printable.RequestError(err)
+}
+
+// sendWithRetries returns the result of the last attempt.
+func (r *requester) sendWithRetries(ctx context.Context, request *http.Request) (*http.Response, []byte, error) {
 	retries := 0
 	for {
 		omitPartialParams := r.omitPartialParams.Load()

@@ -23,7 +23,7 @@ type subject [5]string
 func newActiveWhispers() *ActiveWhispers {
 	return &ActiveWhispers{
 		desc: prometheus.NewDesc(metricPrefix+"active_whispers",
-			"Active KernelWhispers. In a cluster, only the replica that holds the lease exposes this metric.",
+			"Active KernelWhispers, except unverified ones. In a cluster, only the replica that holds the lease exposes this metric.",
 			[]string{"namespace", "pod", "container", "signal_type", "severity"}, nil),
 	}
 }
@@ -31,7 +31,7 @@ func newActiveWhispers() *ActiveWhispers {
 // See records the current state of a KernelWhisper.
 func (a *ActiveWhispers) See(w *v1alpha1.KernelWhisper) {
 	name := types.NamespacedName{Namespace: w.Namespace, Name: w.Name}
-	if w.Status.Phase != v1alpha1.Active || !w.DeletionTimestamp.IsZero() {
+	if w.Status.Phase != v1alpha1.Active || w.Spec.Unverified || !w.DeletionTimestamp.IsZero() {
 		a.Forget(name)
 		return
 	}

@@ -99,6 +99,12 @@ func (d *Directory) put(_ context.Context, old, next client.Object) error {
 	return d.saveObject(next)
 }
 
+// isOperators reads the file, because a list has only the names.
+func (d *Directory) isOperators(kind string, m *metav1.ObjectMeta) (bool, error) {
+	o, err := d.loadObject(kind, fileOf(kind, m.Namespace, m.Name))
+	return o != nil && finding.IsOperators(o), err
+}
+
 func (d *Directory) remove(_ context.Context, kind string, m *metav1.ObjectMeta) error {
 	return d.delete(fileOf(kind, m.Namespace, m.Name))
 }

@@ -75,7 +75,6 @@ func TestAnIncompleteFileIsMovedAside(t *testing.T) {
 		"shell text as a name":    {strings.Replace(byHand("a"), "podName: a", `podName: "a; touch x"`, 1), "spec.podName"},
 		"an unknown signal":       {strings.Replace(byHand("a"), "cpu_throttle", "gossip", 1), "spec.signalType"},
 		"an unknown severity":     {strings.Replace(byHand("a"), "warning", "bad", 1), "spec.severity"},
-		"no evidence":             {strings.Replace(byHand("a"), "    throttlePercentage: 70\n", "", 1), "spec.evidence.throttlePercentage is required"},
 		"a field that is unknown": {strings.Replace(byHand("a"), "severity:", "severe:", 1), "severe"},
 		"another kind":            {strings.Replace(byHand("a"), "KernelWhisper", "Pod", 1), "want kernel-gossip.dev/v1alpha1 and KernelWhisper"},
 	} {

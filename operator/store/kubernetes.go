@@ -25,9 +25,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
-// The field managers, as shown by kubectl get --show-managed-fields.
+// The field managers besides finding.ManagerIntake, as shown by kubectl get --show-managed-fields.
 const (
-	ManagerIntake   = "kernel-gossip-intake"
 	ManagerStatus   = "kernel-gossip-status"
 	ManagerAnalysis = "kernel-gossip-analysis"
 )
@@ -176,7 +175,7 @@ func (k *Kubernetes) knownAbsent(ctx context.Context, namespace string, names []
 func (k *Kubernetes) put(ctx context.Context, old, next client.Object) error {
 	if old == nil || !finding.SameSpec(old, next) {
 		written := newObject(kindOf(next))
-		if err := k.applySpec(ctx, next, written); err != nil {
+		if err := k.applySpec(ctx, next, written, old == nil || finding.IsOperators(old)); err != nil {
 			if old == nil && apierrors.IsInvalid(err) && strings.Contains(err.Error(), "immutable") {
 				err = errStaleObject // another container took the name
 			}
@@ -233,6 +232,10 @@ func (k *Kubernetes) Births(ctx context.Context) ([]BirthEntry, error) {
 	return all[:min(len(all), maxListed)], nil
 }
 
+func (*Kubernetes) isOperators(_ string, m *metav1.ObjectMeta) (bool, error) {
+	return finding.IsOperators(m), nil
+}
+
 // remove deletes an object if it still has the UID in m, and the resourceVersion if m has one.
 func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMeta) error {
 	o := &metav1.PartialObjectMetadata{
@@ -249,19 +252,23 @@ func (k *Kubernetes) remove(ctx context.Context, kind string, m *metav1.ObjectMe
 	return nil
 }
 
-// applySpec writes the spec, the operator's labels and the owner reference. If obj has a resourceVersion,
+// applySpec writes the spec. For the operator's own objects, it adds the labels and the owner reference. If obj has a resourceVersion,
 // the write fails with a conflict if the stored object has changed since that version. The API server's
 // response is decoded into the argument written.
-func (k *Kubernetes) applySpec(ctx context.Context, obj, written client.Object) error {
+func (k *Kubernetes) applySpec(ctx context.Context, obj, written client.Object, isOperators bool) error {
 	u, err := newApplyConfiguration(obj, map[string]any{"spec": finding.Part(obj, "Spec")})
 	if err != nil {
 		return err
 	}
 
-	u.SetLabels(managedLabels(obj))
-	u.SetOwnerReferences(managedOwners(obj))
+	manager := ManagerAnalysis
+	if isOperators {
+		manager = finding.ManagerIntake
+		u.SetLabels(managedLabels(obj))
+		u.SetOwnerReferences(managedOwners(obj))
+	}
 
-	err = k.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(ManagerIntake), client.ForceOwnership)
+	err = k.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(manager), client.ForceOwnership)
 	if err != nil {
 		return fmt.Errorf("applying %s %s/%s: %w", u.GetKind(), u.GetNamespace(), u.GetName(), err)
 	}

@@ -106,7 +106,15 @@ func (r *Recorder) recordPodFinding(ctx context.Context, w *v1alpha1.KernelWhisp
 		}
 	}
 
-	r.createEvent(ctx, regarding, related, eventType(w.Spec.Severity), "KernelWhisper", "Observe", text)
+	r.createEvent(ctx, regarding, related, eventType(w.Spec.Severity), "KernelWhisper", "Observe", markIfUnverified(text, w.Spec.Unverified))
+}
+
+// markIfUnverified puts the mark first, where truncation can't remove it.
+func markIfUnverified(text string, unverified bool) string {
+	if unverified {
+		return "Not verified: " + text
+	}
+	return text
 }
 
 func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.WorkloadWhisper) {
@@ -140,7 +148,7 @@ func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.Worklo
 	}
 
 	log.InfoContext(ctx, text, "finding", w.Spec.Finding, "severity", w.Spec.Severity)
-	r.createEvent(ctx, regarding, whisper, eventType(w.Spec.Severity), string(w.Spec.Finding), "Observe", text)
+	r.createEvent(ctx, regarding, whisper, eventType(w.Spec.Severity), string(w.Spec.Finding), "Observe", markIfUnverified(text, w.Spec.Unverified))
 }
 
 // describeEnd says how a resolved finding ended. Silence is no evidence that the problem is over.
@@ -166,7 +174,7 @@ func (r *Recorder) recordPodStart(ctx context.Context, b *v1alpha1.PodBirthCerti
 	}
 
 	r.createEvent(ctx, podReference(b.Namespace, b.Spec.PodName, b.Spec.PodUID), objectReference(b, v1alpha1.PodBirthCertificateKind),
-		corev1.EventTypeWarning, reason, "Observe", found)
+		corev1.EventTypeWarning, reason, "Observe", markIfUnverified(found, b.Spec.Unverified))
 }
 
 // Refused records that an object was rejected because of an object limit. The scope is "namespace"

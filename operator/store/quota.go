@@ -215,7 +215,7 @@ func (s *storage) listExpendable(ctx context.Context, kind string, within scope)
 }
 
 // evictOldest deletes up to n expendable objects in a scope, and returns how many it deleted. Unverified
-// objects go first, and then the oldest.
+// objects go first, and then the oldest. Objects that users created stay.
 func (s *storage) evictOldest(ctx context.Context, kind string, within scope, n int) (int, error) {
 	list, err := s.listExpendable(ctx, kind, within)
 	if err != nil {
@@ -224,8 +224,16 @@ func (s *storage) evictOldest(ctx context.Context, kind string, within scope, n 
 	slices.SortStableFunc(list, compareForEviction)
 
 	deleted := 0
-	for i := range list[:min(n, len(list))] {
-		err := s.backend.remove(ctx, kind, &list[i].ObjectMeta)
+	for i := 0; i < len(list) && deleted < n; i++ {
+		isOperators, err := s.backend.isOperators(kind, &list[i].ObjectMeta)
+		if err != nil {
+			return deleted, err
+		}
+		if !isOperators {
+			continue
+		}
+
+		err = s.backend.remove(ctx, kind, &list[i].ObjectMeta)
 		switch {
 		case IsConflict(err): // The object changed after it was listed, so it is still in use.
 			continue

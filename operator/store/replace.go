@@ -14,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
 // replaceFactor is how much larger an impact must be to replace an impact of the same type. Without this
@@ -85,7 +86,7 @@ func (s *storage) listReplaceable(ctx context.Context, kind, namespace string) (
 
 	all := []replaceable{}
 	for _, o := range whispers {
-		if r, ok := asReplaceable(o); ok {
+		if r, ok := asReplaceable(o); ok && finding.IsOperators(o.(client.Object)) {
 			all = append(all, r)
 		}
 	}
@@ -105,7 +106,7 @@ func (r replaceable) tieRank() int {
 }
 
 // asReplaceable returns false unless an object is an active, verified finding that its source can restore.
-// No source restores a user's own finding, or the record of an in-place resize.
+// No source restores the record of an in-place resize.
 func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 	switch w := o.(type) {
 	case *v1alpha1.KernelWhisper:
@@ -116,7 +117,7 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 			r.impact = harm.OfPod(w)
 		}
 
-		canBeRestored := w.Spec.Source != v1alpha1.SourceManual && w.Status.Resize == nil
+		canBeRestored := w.Status.Resize == nil
 		return r, w.Status.Phase == v1alpha1.Active && !w.Spec.Unverified && canBeRestored
 	case *v1alpha1.WorkloadWhisper:
 		r.meta = &w.ObjectMeta

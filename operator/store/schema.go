@@ -75,10 +75,6 @@ func (s schemas) decode(content []byte, o client.Object) error {
 	if result := s[kind].Validate(fields); result.HasErrors() {
 		return result.AsError()
 	}
-	// The CRD has this check as a CEL rule, which the schema validator does not evaluate.
-	if w, ok := o.(*v1alpha1.KernelWhisper); ok && w.Spec.SignalType == "cpu_throttle" && w.Spec.Evidence.ThrottlePercentage == nil {
-		return errors.New("spec.evidence.throttlePercentage is required for cpu_throttle")
-	}
 
 	return nil
 }

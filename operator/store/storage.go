@@ -51,6 +51,8 @@ type backend interface {
 	// result. The argument old is nil for a new object. If another writer changed the object first,
 	// the error satisfies IsConflict.
 	put(ctx context.Context, old, next client.Object) error
+	// isOperators reports whether the operator created a listed object.
+	isOperators(kind string, m *metav1.ObjectMeta) (bool, error)
 	// remove deletes an object, unless it was replaced or changed after m was read.
 	remove(ctx context.Context, kind string, m *metav1.ObjectMeta) error
 	// list returns the objects of a kind, in a namespace or in all namespaces (""). The argument
@@ -235,7 +237,7 @@ func (s *storage) redirectExplainedAlert(ctx context.Context, signals []event.Si
 	}
 
 	for _, o := range whispers {
-		if w, ok := o.(*v1alpha1.KernelWhisper); ok && finding.Explains(w, last) {
+		if w, ok := o.(*v1alpha1.KernelWhisper); ok && finding.IsOperators(w) && finding.Explains(w, last) {
 			return finding.Explained(w, signals), nil
 		}
 	}
@@ -279,6 +281,9 @@ func (s *storage) writeBirth(ctx context.Context, id finding.Key, p finding.Pod,
 	current, err := s.backend.get(ctx, v1alpha1.PodBirthCertificateKind, id.Namespace, id.BirthName())
 	if err != nil {
 		return nil, err
+	}
+	if current != nil && !finding.IsOperators(current) {
+		return nil, &event.InvalidError{Field: "pod_name", Problem: "a user created the PodBirthCertificate " + current.GetName() + "; rename that object to record this pod's starts"}
 	}
 	if current, err = s.sameSubject(ctx, current, p, signals[len(signals)-1]); err != nil {
 		return nil, err

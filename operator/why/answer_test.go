@@ -63,6 +63,8 @@ func TestAnswers(t *testing.T) {
 		"neighbour": {func(s *event.RecordedStep) { taken(s, "shop/batch-0/etl") }, []string{advice.ByNeighbour},
 			"web-0 was starved of CPU: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by shop/batch-0/etl."},
 		"hidden neighbour": {func(s *event.RecordedStep) { taken(s, "bank/vault-0/app") }, []string{advice.ByNeighbour},
+			"web-0 was starved of CPU: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by a pod in another namespace."},
+		"hidden service": {func(s *event.RecordedStep) { taken(s, "/system.slice/backup.service") }, []string{advice.ByNeighbour},
 			"web-0 was starved of CPU: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by processes outside the namespace."},
 		"own threads": {func(s *event.RecordedStep) { taken(s, "shop/web-0/app") }, []string{advice.ByItself},
 			"web-0 was starved of CPU: it waited for a CPU for 400 ms of each second. Most of the waiting (75%) was caused by its own threads."},

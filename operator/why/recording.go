@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -227,7 +228,10 @@ func attributeWaiting(s *event.RecordedStep, c *v1alpha1.RecordedContainer) {
 	}
 
 	seconds := func(percent float64) float64 { return *s.RunqueueWaitSeconds * percent / 100 }
-	for _, n := range c.CPUTakenBy {
+	for i, n := range c.CPUTakenBy {
+		if n.Name == cause.PodInOtherNamespace { // Each hidden pod needs its own name, or their shares would add up.
+			n.Name = fmt.Sprintf("%s/%d", cause.PodInOtherNamespace, i)
+		}
 		s.WaitedFor = append(s.WaitedFor, event.RecordedNeighbour{Name: n.Name, Seconds: seconds(n.WaitPercent)})
 	}
 	if w := c.CPUWait; w != nil {

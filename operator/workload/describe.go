@@ -148,4 +148,5 @@ func setColumns(w *v1alpha1.WorkloadWhisper) {
 	row := harm.Row(w)
 	w.Status.SetColumns(row.ThrottlePercentage, harm.LimitOf(row))
 	harm.AddColumns(&w.Status.Columns, w.Status.Impact, row.CPUUsageCores)
+	w.Status.Columns.MarkIfUnverified(w.Spec.Unverified)
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -22,6 +23,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/httpconfig"
 	"github.com/kernel-gossip/kernel-gossip/internal/input"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/why"
 	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
@@ -122,12 +124,12 @@ func (o Operator) ask(ctx context.Context, q why.Question, timeout time.Duration
 
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, questionURL(base, q), http.NoBody)
 	if err != nil {
-		return a, fmt.Errorf("--operator-url: %w", err)
+		return a, errors.New("--operator-url is not of the form http://host:port")
 	}
 
 	response, err := httpClient.Do(request)
 	if err != nil {
-		return a, fmt.Errorf("querying the operator: %w", err)
+		return a, fmt.Errorf("querying the operator: %w", printable.RequestError(err))
 	}
 	defer response.Body.Close()
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/input"
+	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
 )
@@ -32,11 +33,7 @@ func (p Prometheus) String() string {
 	if p.Service != nil {
 		return "Service " + p.Service.String()
 	}
-	address, err := url.Parse(p.URL)
-	if err != nil {
-		return "--prometheus-url"
-	}
-	return address.Scheme + "://" + address.Host + address.Path
+	return printable.URL(p.URL)
 }
 
 // findPrometheus searches for a store and sets c.Prometheus.Service, unless a store is known.

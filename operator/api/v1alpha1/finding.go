@@ -65,10 +65,17 @@ type Columns struct {
 	//
 	// +kubebuilder:validation:MaxLength=16
 	Limit string `json:"limit,omitempty"`
-	// SetTo is the recommended limit, e.g. 1000m.
+	// SetTo is the recommended limit, e.g. 1000m. It ends in "(not verified)" if spec.unverified is true.
 	//
-	// +kubebuilder:validation:MaxLength=16
+	// +kubebuilder:validation:MaxLength=32
 	SetTo string `json:"setTo,omitempty"`
+}
+
+// MarkIfUnverified marks a recommended limit that anyone could have sent.
+func (c *Columns) MarkIfUnverified(unverified bool) {
+	if unverified && c.SetTo != "" {
+		c.SetTo += " (not verified)"
+	}
 }
 
 // SetColumns sets the columns from the recommendations and the arguments. throttled is the share of

@@ -135,7 +135,6 @@ type (
 
 // KernelWhisperSpec is the finding: the affected container, the evidence and its explanation.
 //
-// +kubebuilder:validation:XValidation:rule="self.signalType != 'cpu_throttle' || (has(self.evidence) && has(self.evidence.throttlePercentage))",message="evidence.throttlePercentage is required for cpu_throttle",reason=FieldValueRequired
 // +kubebuilder:validation:XValidation:rule="has(self.containerName) == has(oldSelf.containerName) && (!has(self.containerName) || self.containerName == oldSelf.containerName)",message="containerName is immutable: the object's name belongs to one container",fieldPath=".containerName"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.podUID) || (has(self.podUID) && self.podUID == oldSelf.podUID)",message="podUID is immutable: a recreated pod gets a fresh object",fieldPath=".podUID"
 type KernelWhisperSpec struct {
@@ -443,7 +442,7 @@ type PodLimit struct {
 // Neighbour is a container that ran while the affected container waited for the CPU.
 type Neighbour struct {
 	// Name is namespace/pod/container, the path of a cgroup outside of pods, or
-	// "node" for the node's own threads.
+	// "node" for the node's own threads. It is "a pod in another namespace" for such a pod.
 	//
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=4096

@@ -150,7 +150,7 @@ spec:
                         name:
                           description: |-
                             Name is namespace/pod/container, the path of a cgroup outside of pods, or
-                            "node" for the node's own threads.
+                            "node" for the node's own threads. It is "a pod in another namespace" for such a pod.
                           maxLength: 4096
                           minLength: 1
                           type: string
@@ -790,7 +790,7 @@ spec:
                               name:
                                 description: |-
                                   Name is namespace/pod/container, the path of a cgroup outside of pods, or
-                                  "node" for the node's own threads.
+                                  "node" for the node's own threads. It is "a pod in another namespace" for such a pod.
                                 maxLength: 4096
                                 minLength: 1
                                 type: string
@@ -936,9 +936,6 @@ spec:
             - signalType
             type: object
             x-kubernetes-validations:
-            - message: evidence.throttlePercentage is required for cpu_throttle
-              reason: FieldValueRequired
-              rule: self.signalType != 'cpu_throttle' || (has(self.evidence) && has(self.evidence.throttlePercentage))
             - fieldPath: .containerName
               message: 'containerName is immutable: the object''s name belongs to
                 one container'
@@ -973,8 +970,9 @@ spec:
                     maxLength: 16
                     type: string
                   setTo:
-                    description: SetTo is the recommended limit, e.g. 1000m.
-                    maxLength: 16
+                    description: SetTo is the recommended limit, e.g. 1000m. It ends
+                      in "(not verified)" if spec.unverified is true.
+                    maxLength: 32
                     type: string
                   throttled:
                     description: Throttled is the share of throttled periods, e.g.
