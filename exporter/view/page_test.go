@@ -420,6 +420,34 @@ func TestPageJSON(t *testing.T) {
 	assert.JSONEq(t, string(want), s.ask("/", "application/json").Body.String())
 }
 
+func TestPagesOfANamespaceHideOtherPods(t *testing.T) {
+	snap := sample(1)
+	cart := &snap.Containers[0]
+	cart.Throttling.Waited = time.Minute
+	cart.WaitedForGroups.Pods = time.Minute
+	cart.WaitedFor = []sampler.Culprit{
+		{Neighbour: sampler.Neighbour{Namespace: "bank", Pod: "vault-0", Container: "app"}, Time: 40 * time.Second},
+		{Neighbour: sampler.Neighbour{Namespace: "shop", Pod: "reports-0", Container: "app"}, Time: 20 * time.Second},
+	}
+	page, err := NewPage(t.Context(), PageConfig{Snapshot: func() *sampler.Snapshot { return snap }, Log: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	get := func(target string) string {
+		r := httptest.NewRequest(http.MethodGet, target, http.NoBody)
+		r.Header.Set("Accept", "application/json")
+		w := httptest.NewRecorder()
+		page.ServeHTTP(w, r)
+		return w.Body.String()
+	}
+
+	container := get("/container?namespace=shop&pod=cart-1&container=app")
+	assert.Contains(t, container, "shop/reports-0/app")
+	for _, text := range []string{container, get("/?namespace=shop")} {
+		assert.Contains(t, text, "a pod in another namespace")
+		assert.NotContains(t, text, "vault")
+	}
+	assert.Contains(t, get("/"), "bank/vault-0/app")
+}
+
 func TestVerdict(t *testing.T) {
 	throttled := func(idle time.Duration, total *time.Duration) sampler.Container {
 		return sampler.Container{Throttling: &sampler.Throttling{Periods: 100, Throttled: 92, ThrottledTime: 50 * time.Second, Idle: idle}, ThrottledIdle: total}

@@ -70,6 +70,12 @@ func TestEventsAreAddedToARestart(t *testing.T) {
 	assert.Equal(t, "involvedObject.kind=Pod,involvedObject.name=cart-1,involvedObject.uid=u-1", asked)
 	assert.Equal(t, 1.0, testutil.ToFloat64(s.restarts.WithLabelValues("shop", advice.RestartByLimit)))
 
+	forged := withCount(restart, 7)
+	forged.PodName = "calm-0"
+	forged.Unverified = true
+	require.NoError(t, s.Accept(t.Context(), forged))
+	assert.Equal(t, 1.0, testutil.ToFloat64(s.restarts.WithLabelValues("shop", advice.RestartByLimit)), "an unverified report does not count")
+
 	require.NoError(t, s.Accept(t.Context(), withCount(restart, 2)))
 	require.NoError(t, s.Accept(t.Context(), withCount(restart, 2)), "the exporter sends a batch again if any of its events failed")
 	assert.Equal(t, 2.0, testutil.ToFloat64(s.restarts.WithLabelValues("shop", advice.RestartByLimit)))
