@@ -140,7 +140,9 @@ func TestRequeueAndExpiryTimes(t *testing.T) {
 
 func TestWritesThatFail(t *testing.T) {
 	fresh, stale := whisper(), whisper()
-	stale.Name, stale.Status.LastSeen = "stale", at(-time.Hour)
+	stale.Name = "stale-kw"
+	stale.Spec.PodName = "stale"
+	stale.Status.LastSeen = at(-time.Hour)
 	var fault error = apierrors.NewConflict(schema.GroupResource{Resource: "kernelwhispers"}, "", errors.New("the intake was ahead"))
 	b := newBed(t, interceptor.Funcs{
 		Delete: func(context.Context, client.WithWatch, client.Object, ...client.DeleteOption) error { return fault },
@@ -154,7 +156,7 @@ func TestWritesThatFail(t *testing.T) {
 
 	fault = errors.New("connection refused")
 	_, err := b.try(stale)
-	assert.ErrorContains(t, err, "deleting expired KernelWhisper shop/stale")
+	assert.ErrorContains(t, err, "deleting expired KernelWhisper shop/stale-kw")
 }
 
 func TestDeletedPods(t *testing.T) {

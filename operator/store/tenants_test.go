@@ -53,7 +53,7 @@ func TestUnverifiedLimitsAreMarked(t *testing.T) {
 		b := inDirectory(t)
 		pod := throttled(noon())
 		pod.Unverified = unverified
-		memory := event.Signal{Head: pod.Head, Source: pod.Source, Sender: pod.Sender, Values: map[string]float64{"oom_kills": 1, "memory_limit_bytes": 1 << 28}}
+		memory := event.Signal{Head: pod.Head, Source: pod.Source, Sender: pod.Sender, Values: map[string]float64{"oom_kills": 1, "memory_limit_bytes": 1 << 28, "working_set_bytes": 1 << 28}}
 		memory.Type = event.TypeMemoryPressure
 		limit := tooLow(t)
 		limit.Unverified = unverified

@@ -158,6 +158,9 @@ func (s *Server) AtLeast(minor uint) (bool, error) {
 // operator's ServiceAccounts. See package audit.
 func (s *Server) AuditLog() string { return filepath.Join(s.dir, "audit.log") }
 
+// BinDir returns the directory that contains kubectl.
+func (s *Server) BinDir() string { return s.bin }
+
 // Kubeconfig returns the path of an administrator's kubeconfig. Stop deletes the file.
 func (s *Server) Kubeconfig() string { return s.kubeconfig }
 

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,7 +13,6 @@ import (
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -72,7 +70,7 @@ func TestTheTalk(t *testing.T) {
 		request := regexp.MustCompile("(?s)```sh\nkubectl port-forward [^\n]*\n(curl .*?)```").FindSubmatch(page)
 		require.NotNil(t, request)
 		shell := exec.CommandContext(t.Context(), "sh", "-c", strings.Replace(string(request[1]), "http://127.0.0.1:8080", o.url, 1))
-		shell.Env = append(os.Environ(), "KUBECONFIG="+b.server.Kubeconfig(), "PATH="+filepath.Dir(programtest.Server(t, "kubectl"))+":"+os.Getenv("PATH"))
+		shell.Env = append(os.Environ(), "KUBECONFIG="+b.server.Kubeconfig(), "PATH="+b.server.BinDir()+":"+os.Getenv("PATH"))
 		out, err := shell.CombinedOutput()
 		require.NoError(t, err, string(out))
 
