@@ -62,7 +62,7 @@ func TestAlertmanagerDeliversThroughAnOutage(t *testing.T) {
 	route := strings.ReplaceAll(string(shipped), "kernel-gossip-operator.kernel-gossip.svc:8080", strings.TrimPrefix(operator.url, "http://"))
 	require.NotEqual(t, string(shipped), route, "rules/alertmanager.yml does not contain the address of the operator's Service")
 	route = strings.Replace(route, "/var/run/secrets/kernel-gossip/token", write(t, "none"), 1)
-	exporter := launch(t, build(t, "exporter"), freeAddress(t), "--kubernetes=off").awaitReady(t, time.Minute)
+	exporter := launch(t, build(t, "cmd/kernel-gossip-exporter"), freeAddress(t), "--kubernetes=off").awaitReady(t, time.Minute)
 	alertmanager := launch(t, programtest.Server(t, "prometheus-alertmanager"), freeAddress(t), "--config.file="+write(t, route), "--storage.path="+t.TempDir(), "--cluster.listen-address=").awaitReady(t, time.Minute)
 	startPrometheus(t, exporter.url, fmt.Sprintf(throttleRule, early.Path(), "early")+fmt.Sprintf(throttleRule, late.Path(), "late"), alertmanager)
 	const delivery = 3 * time.Minute // long enough for the route's group_interval and one retry

@@ -29,7 +29,7 @@ var starting sync.Mutex
 
 func startBed(t *testing.T) *bed {
 	t.Helper()
-	binary := build(t, "operator")
+	binary := build(t, "cmd/kernel-gossip-operator")
 
 	starting.Lock()
 	defer starting.Unlock()
