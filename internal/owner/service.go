@@ -41,7 +41,10 @@ const (
 const (
 	// ComposeHint is a format for the limit in cores.
 	ComposeHint = "If Compose manages the container, also set cpus: %.2f in the Compose file."
-	PodmanHint  = "If Compose or a quadlet manages the container, also change the limit in that file."
+	// PodmanHint is a format for the limit in cores and the container's ID. The exporter does not know Podman's version.
+	// Before 5.1, a restart reverts podman update. Before 5.4, that command deletes the container's other limits.
+	PodmanHint = "Recreate the container with --cpus=%.2[1]f, or set that limit in its Compose file or quadlet. " +
+		"Only with Podman 5.4 or newer, you can instead run `podman update --cpus=%.2[1]f %[2]s`."
 )
 
 // WholeMachine replaces the recommended limit of a Docker container that can't get a higher limit.
@@ -71,8 +74,8 @@ func LimitCommand(cgroup string, millicores int64) string {
 	if match := dockerPath.FindStringSubmatch(cgroup); match != nil {
 		return printable.Command("docker", "update", cpus, match[1])
 	}
-	if match := podmanPath.FindStringSubmatch(cgroup); match != nil {
-		return printable.Command("podman", "update", cpus, match[1])
+	if podmanPath.MatchString(cgroup) { // No command is safe with every version. See PodmanHint.
+		return ""
 	}
 	if match := unitPath.FindStringSubmatch(cgroup); match != nil {
 		return printable.Command("systemctl", "set-property", match[1], fmt.Sprintf("CPUQuota=%d%%", toPercent(millicores)))
@@ -81,14 +84,16 @@ func LimitCommand(cgroup string, millicores int64) string {
 	return ""
 }
 
-// LimitHint says how to keep the limit that [LimitCommand] sets. It returns "" if the command is enough.
+// LimitHint says how to set a limit that lasts. It returns "" if [LimitCommand] is enough.
 func LimitHint(cgroup string, millicores int64) string {
-	switch {
-	case dockerPath.MatchString(cgroup):
-		return fmt.Sprintf(ComposeHint, float64(toPercent(millicores))/100)
-	case podmanPath.MatchString(cgroup):
-		return PodmanHint
+	cores := float64(toPercent(millicores)) / 100
+	if dockerPath.MatchString(cgroup) {
+		return fmt.Sprintf(ComposeHint, cores)
 	}
+	if match := podmanPath.FindStringSubmatch(cgroup); match != nil {
+		return fmt.Sprintf(PodmanHint, cores, match[1])
+	}
+
 	return ""
 }
 

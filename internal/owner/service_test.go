@@ -36,9 +36,10 @@ func TestLimitCommand(t *testing.T) {
 		"/sample":                                                "",
 		"":                                                       "",
 	} {
-		assert.Equal(t, want, LimitCommand(cgroup, 1241), cgroup)
+		assert.Equal(t, strings.TrimPrefix(want, podman), LimitCommand(cgroup, 1241), cgroup)
 		assert.Equal(t, want == docker, strings.Contains(LimitHint(cgroup, 1241), "cpus: 1.25"), cgroup)
-		assert.Equal(t, want == podman, LimitHint(cgroup, 1241) == PodmanHint, cgroup)
+		assert.Equal(t, want == podman, strings.HasPrefix(LimitHint(cgroup, 1241), "Recreate the container with --cpus=1.25,"), cgroup)
+		assert.Equal(t, want == podman, strings.HasSuffix(LimitHint(cgroup, 1241), "5.4 or newer, you can instead run `"+podman+"`."), cgroup)
 		assert.Equal(t, want == docker, HighestLimit(cgroup, 4) == 4, cgroup)
 	}
 }

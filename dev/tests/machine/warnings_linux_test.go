@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -103,8 +104,9 @@ func (m *machine) awaitCommands(t *testing.T, servers []server) map[string]strin
 			i := slices.IndexFunc(servers, func(s server) bool { return strings.HasPrefix(a.Labels.Workload, s.cgroup) })
 			require.GreaterOrEqual(t, i, 0, "a false warning: %+v", a)
 
-			_, command, found := strings.Cut(a.Annotations.Description, "On localhost, run: ")
-			if found && commands[servers[i].name] == "" {
+			_, command, _ := strings.Cut(a.Annotations.Description, "On localhost, run: ")
+			command = cmp.Or(command, podmanCommandIn(a.Annotations.Description))
+			if command != "" && commands[servers[i].name] == "" {
 				t.Log(a.Annotations.Description)
 				commands[servers[i].name] = command
 			}
@@ -112,6 +114,16 @@ func (m *machine) awaitCommands(t *testing.T, servers []server) map[string]strin
 	}
 
 	return commands
+}
+
+var podmanAdvice = regexp.MustCompile("Recreate the container with --cpus=.* Podman 5.4 or newer, you can instead run `(.*?)`")
+
+// podmanCommandIn returns the command that a text offers for Podman 5.4 or newer, or "". Debian 13 has that version.
+func podmanCommandIn(text string) string {
+	if match := podmanAdvice.FindStringSubmatch(text); match != nil {
+		return match[1]
+	}
+	return ""
 }
 
 func (m *machine) testWarnings(t *testing.T, servers []server) {
@@ -135,7 +147,8 @@ func (m *machine) testWarnings(t *testing.T, servers []server) {
 			require.GreaterOrEqual(t, i, 0, "there is no finding")
 			require.NotEmpty(t, findings[i].Status.Recommendations)
 
-			m.applyLimit(t, s, findings[i].Status.Recommendations[0].Command)
+			r := findings[i].Status.Recommendations[0]
+			m.applyLimit(t, s, cmp.Or(r.Command, podmanCommandIn(r.Reason)))
 			m.applyLimit(t, s, commands[s.name])
 		})
 	}

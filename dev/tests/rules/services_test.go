@@ -118,7 +118,7 @@ func TestServicesGetTheRecommendedAlerts(t *testing.T) {
 		"openvpn-server@a.service" + harmed: {"150ms", tunnel, "systemctl set-property openvpn-server@a.service CPUQuota=110%"},
 		"$(reboot).service" + harmed:        {"about 1100m", "/$(reboot).service", ""},
 		"api.service" + harmed:              {"apps.slice's CPU limit of 500m.", "/apps.slice", "systemctl set-property apps.slice CPUQuota=110%"},
-		"Container ba9876543210" + harmed:   {"quadlet", podman, "podman update --cpus=1.10 ba9876543210"},
+		"Container ba9876543210" + harmed:   {owner.LimitHint(podman, 1100), podman, ""},
 
 		"Container 0123456789ab on small was harmed by its CPU limit.":   {"Set a CPU limit of about 1000m. If Compose", container, "docker update --cpus=1.00 0123456789ab"},
 		"Container 0123456789ab on unknown was harmed by its CPU limit.": {"Try a CPU limit of about 1000m", container, "docker update --cpus=1.00 0123456789ab"},
