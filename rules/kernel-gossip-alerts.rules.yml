@@ -294,7 +294,7 @@ groups:
               {{- $podman := `^/(?:libpod_parent/libpod-|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?(?:libpod-|[^/]+[.]service/libpod-payload-))([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$` }}
               {{- $unit := `^/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*([A-Za-z0-9:_.@][A-Za-z0-9:_.@-]*[.](?:service|slice|scope))$` }}
               {{- if $isDocker }}{{ printf "If Compose manages the container, also set cpus: %.2f in the Compose file." $recommended }} On {{ .Labels.namespace }}, run: docker update --cpus={{ $cores }} {{ reReplaceAll $docker "$1" $limited }}
-              {{- else if match $podman $limited }}If Compose or a quadlet manages the container, also change the limit in that file. On {{ .Labels.namespace }}, run: podman update --cpus={{ $cores }} {{ reReplaceAll $podman "$1" $limited }}
+              {{- else if match $podman $limited }}{{ printf "Recreate the container with --cpus=%.2[1]f, or set that limit in its Compose file or quadlet. Only with Podman 5.4 or newer, you can instead run `podman update --cpus=%.2[1]f %[2]s`." $recommended (reReplaceAll $podman "$1" $limited) }}
               {{- else if match $unit $limited }}On {{ .Labels.namespace }}, run: systemctl set-property {{ reReplaceAll $unit "$1" $limited }} CPUQuota={{ reReplaceAll "^0[.]0*|[.]" "" $cores }}%
               {{- end }}
             {{- else if and $isDocker $machineCPUs (ge $limit $machineCPUs) }}The limit already covers all CPUs of the machine, and Docker accepts no higher limit.
