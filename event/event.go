@@ -149,7 +149,7 @@ type CPU struct {
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the limit. The time can include background
 	// work. It is nil unless the container's work keeps queuing, and traced requests don't describe that work.
-	// A value above 30 is a deprecated form of Saturated.
+	// A value above 30 counts as Saturated.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 	// Saturated reports that the container keeps using its whole quota, so that a backlog may grow.
 	Saturated bool `json:"saturated,omitempty"`

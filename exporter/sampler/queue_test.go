@@ -79,12 +79,13 @@ func TestAShortPeakShowsTheWaitInAPoolWhileItsHarmLasts(t *testing.T) {
 	assert.False(t, s.serve(t, 10, calm).KeepsQueuing)
 }
 
-func TestASaturatedContainerHasNoShortQueue(t *testing.T) {
+func TestASaturatedContainerHasNoQueueTime(t *testing.T) {
 	s := startServer("Deployment", time.Hour, 0)
 	s.serve(t, 300, queuing(traffic{}))
 
 	c := s.serve(t, 45, traffic{interval: 80 * time.Millisecond, morePeriods: 9})
-	assert.Equal(t, delay.Queue{Seconds: new(delay.SaturatedMarker), Saturated: true}, c.LastingQueue())
+	assert.Equal(t, delay.Queue{Saturated: true}, c.LastingQueue())
+	assert.Nil(t, c.RawQueueSeconds)
 }
 
 func TestSaturationEndsWhenAWorkerSleeps(t *testing.T) {

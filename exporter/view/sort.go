@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
@@ -71,7 +73,11 @@ func Sort(rows []Row, key string, ascending bool) {
 }
 
 func compareImpacts(a, b *Row) int {
-	return cmp.Or(harm.Compare(a.Impact, b.Impact), highestFirst(a.ThrottleRatio, b.ThrottleRatio), highestFirst(a.Gap, b.Gap))
+	return cmp.Or(a.order().Compare(b.order()), highestFirst(a.Gap, b.Gap))
+}
+
+func (r *Row) order() harm.Order {
+	return harm.Order{Impact: r.Impact, ThrottlePercentage: 100 * ptr.Deref(r.ThrottleRatio, 0)}
 }
 
 func compareHiddenThrottling(a, b *Row) int {

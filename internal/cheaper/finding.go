@@ -37,15 +37,20 @@ func WithoutFixInsight(insights []string) []string {
 // IsFixInsight reports whether [WithFixInsight] has added an insight.
 func IsFixInsight(insight string) bool { return strings.HasPrefix(insight, fixInsightPrefix) }
 
-// WithFixRecommendation returns a finding's recommendations with the fix that follows from use. It replaces
-// an earlier fix. The fix comes last, because scripts read the CPU limit from the first recommendation.
-// use may be nil.
+// WithFixRecommendation returns a finding's recommendations, beginning with the fix that follows from use. It
+// replaces an earlier fix. use may be nil.
 func WithFixRecommendation(all []v1alpha1.Recommendation, use *v1alpha1.QuotaUse) []v1alpha1.Recommendation {
-	all = slices.DeleteFunc(slices.Clone(all), func(r v1alpha1.Recommendation) bool { return Kind(r.Action).ComesFirst() })
+	all = WithoutFixRecommendation(all)
 	fix := FixesForUse(use).First()
-	if fix == nil || len(all) >= maxItems {
+	if fix == nil {
 		return all
 	}
 
-	return append(all, v1alpha1.Recommendation{Action: string(fix.Kind), Reason: printable.Line(fix.String()), Confidence: "medium"})
+	all = slices.Insert(all, 0, v1alpha1.Recommendation{Action: string(fix.Kind), Reason: printable.Line(fix.String()), Confidence: "medium"})
+	return all[:min(len(all), maxItems)]
+}
+
+// WithoutFixRecommendation returns a copy of a finding's recommendations without the fix to try first.
+func WithoutFixRecommendation(all []v1alpha1.Recommendation) []v1alpha1.Recommendation {
+	return slices.DeleteFunc(slices.Clone(all), func(r v1alpha1.Recommendation) bool { return Kind(r.Action).ComesFirst() })
 }

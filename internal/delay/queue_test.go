@@ -207,5 +207,5 @@ func TestQueueCell(t *testing.T) {
 	for seconds, want := range map[float64]string{0: "0ms", 0.0574: "~60ms", 0.097: "~100ms", 0.332: "~300ms", 0.96: "~1s", 2.5: "~3s", 12: ">10s"} {
 		assert.Equal(t, "queued "+want, QueueCell(seconds))
 	}
-	assert.Equal(t, "saturated", QueueCell(SaturatedMarker))
+	assert.Equal(t, "saturated", QueueCell(SaturatedSeconds+1))
 }

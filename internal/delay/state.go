@@ -8,11 +8,9 @@ import (
 )
 
 const (
-	// SaturatedSeconds is the highest estimate of a queue time. A higher value is a SaturatedMarker.
+	// SaturatedSeconds is the highest estimate of a queue time. A higher value means saturation, such as the 60 in
+	// stored objects.
 	SaturatedSeconds = 30
-	// SaturatedMarker replaces the queue time of a saturated container whose requests are not traced, because
-	// users' alerts rely on that value. Earlier exporters send it for all saturated containers.
-	SaturatedMarker = 60.0
 
 	// MissedQueueFactor is how many times as long as the slowest traced requests work must queue before
 	// the duration of those requests no longer counts as the latency.
@@ -20,7 +18,7 @@ const (
 )
 
 // Queue is what a source reports about the work that waits behind a CPU limit. Read it through its methods,
-// because Seconds can be a SaturatedMarker.
+// because Seconds can be above SaturatedSeconds.
 type Queue struct {
 	Seconds   *float64
 	Saturated bool

@@ -142,7 +142,7 @@ func WithQueue(i *v1alpha1.Impact, q delay.Queue) *v1alpha1.Impact {
 		return i
 	}
 
-	queued.QueueSeconds = ptr.Deref(q.Seconds, 0) // Users' scripts may rely on a delay.SaturatedMarker.
+	queued.QueueSeconds = ptr.Deref(q.Estimate(), 0)
 	queued.Saturated = q.IsSaturated()
 	return &queued
 }
@@ -151,7 +151,7 @@ func queueOf(i *v1alpha1.Impact) delay.Queue {
 	return delay.Queue{Seconds: &i.QueueSeconds, Saturated: i.Saturated}
 }
 
-// IsSaturated reports whether an impact includes saturation, also if an earlier release has stored it. i may be nil.
+// IsSaturated reports whether an impact includes saturation. i may be nil.
 func IsSaturated(i *v1alpha1.Impact) bool { return i != nil && queueOf(i).IsSaturated() }
 
 // queueSeconds returns 0 if an impact has no queue time.

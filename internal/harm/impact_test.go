@@ -23,8 +23,8 @@ func TestOneBadMinuteDoesNotMakeASmallShareHarmful(t *testing.T) {
 func TestSaturationIsNoDuration(t *testing.T) {
 	const delayed, queued = v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactQueuedWork
 	for name, server := range map[string]v1alpha1.Impact{
-		"the field":          {Type: delayed, DelaySeconds: 0.1, LowerBound: true, Saturated: true},
-		"an earlier release": {Type: delayed, DelaySeconds: 0.1, LowerBound: true, QueueSeconds: 60},
+		"the field":       {Type: delayed, DelaySeconds: 0.1, LowerBound: true, Saturated: true},
+		"a stored marker": {Type: delayed, DelaySeconds: 0.1, LowerBound: true, QueueSeconds: 60},
 	} {
 		consumer := v1alpha1.Impact{Type: queued, QueueSeconds: server.QueueSeconds, Saturated: server.Saturated}
 		unsaturated := &v1alpha1.Impact{Type: delayed, DelaySeconds: 0.1}

@@ -49,15 +49,12 @@ func (s selection) rareDelaysByHarm() string {
 	return "(" + delays + " unless on (" + byPod + ") " + s.metric("requests_rare_delay_harmless") + ") or on (" + byPod + ") -1 / " + delays
 }
 
-// longQueues returns the replicas' queue times that are worth a finding. It omits the value that stands for saturation.
+// longQueues returns the replicas' queue times that are worth a finding.
 func (s selection) longQueues() string {
-	return fmt.Sprintf("(%s > %g <= %d)", s.metric("cpu_throttle_queue_seconds"), delay.HarmfulSeconds, delay.SaturatedSeconds)
+	return fmt.Sprintf("(%s > %g)", s.metric("cpu_throttle_queue_seconds"), delay.HarmfulSeconds)
 }
 
-// saturatedReplicas has the deprecated queue time of 60 if a replica reports it, as all earlier exporters do, and otherwise 1.
-func (s selection) saturatedReplicas() string {
-	return fmt.Sprintf("(%s > %d or %s == 1)", s.metric("cpu_throttle_queue_seconds"), delay.SaturatedSeconds, s.metric("cpu_saturated"))
-}
+func (s selection) saturatedReplicas() string { return "(" + s.metric("cpu_saturated") + " == 1)" }
 
 // queuedWork returns the query for the containers in which a replica is saturated, or its work keeps queuing.
 func (s selection) queuedWork() query {
@@ -69,7 +66,7 @@ func (s selection) queuedWork() query {
 		expr:     "max by (" + byContainer + ", evidence) (" + queues + " or " + s.record("impact:max", `evidence="saturated"`) + ")",
 		take: func(m *measurements, v *model.Sample) {
 			m.keepsQueuing = true
-			if v.Metric["evidence"] == "saturated" || v.Value > delay.SaturatedSeconds {
+			if v.Metric["evidence"] == "saturated" {
 				m.hasSaturatedReplica = true
 			}
 		},

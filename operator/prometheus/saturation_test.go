@@ -25,7 +25,6 @@ func TestChangeOfSaturationIsReportedAtOnce(t *testing.T) {
 		"begins":                          {evidence{}, 3, model.Vector{saturated}, true},
 		"begins in a delayed server":      {evidence{AlertImpact: delayed}, 1, model.Vector{saturated}, true},
 		"lasts":                           {evidence{Saturated: true}, 3, model.Vector{saturated, queued}, false},
-		"lasts with earlier rules":        {evidence{Saturated: true}, 1, model.Vector{{Value: 60}}, false},
 		"ends":                            {evidence{Saturated: true}, 1, nil, true},
 		"ends, but work still queues":     {evidence{Saturated: true}, 1, model.Vector{queued}, true},
 		"ends after an upgrade":           {evidence{QueueSeconds: new(60.0)}, 1, nil, true},

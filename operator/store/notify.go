@@ -89,8 +89,8 @@ func (r *Recorder) recordPodFinding(ctx context.Context, w *v1alpha1.KernelWhisp
 
 	text := strings.Join(w.Spec.Insights, "; ")
 	fields := []any{"severity", w.Spec.Severity}
-	if len(w.Status.Recommendations) > 0 {
-		fields = append(fields, "recommended", w.Status.Recommendations[0].Action, "value", w.Status.Recommendations[0].SuggestedValue)
+	if all := cheaper.WithoutFixRecommendation(w.Status.Recommendations); len(all) > 0 { // The insights have that fix.
+		fields = append(fields, "recommended", all[0].Action, "value", all[0].SuggestedValue)
 	}
 
 	log.InfoContext(ctx, text, append(fields, evidenceLogFields(&w.Spec.Evidence)...)...)
@@ -143,7 +143,7 @@ func (r *Recorder) recordWorkloadFinding(ctx context.Context, w *v1alpha1.Worklo
 	}
 
 	text := strings.Join(w.Spec.Insights, "; ")
-	if all := w.Status.Recommendations; len(all) > 0 && !cheaper.Kind(all[0].Action).ComesFirst() { // The insights have that fix.
+	if all := cheaper.WithoutFixRecommendation(w.Status.Recommendations); len(all) > 0 { // The insights have that fix.
 		text += "; " + summary.Title(all[0])
 	}
 

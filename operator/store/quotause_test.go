@@ -76,9 +76,8 @@ func TestAWorkloadsFindingBeginsWithItsMeasuredFix(t *testing.T) {
 	assert.Contains(t, w.Spec.Insights[0], "Try first: The JVM's GC and VM threads used 86%")
 	assert.Equal(t, unmeasured.Spec.Insights, w.Spec.Insights[1:])
 
-	last := len(w.Status.Recommendations) - 1
-	assert.Equal(t, "check_heap_size", w.Status.Recommendations[last].Action)
-	assert.Equal(t, unmeasured.Status.Recommendations, w.Status.Recommendations[:last])
+	assert.Equal(t, "check_heap_size", w.Status.Recommendations[0].Action)
+	assert.Equal(t, unmeasured.Status.Recommendations, w.Status.Recommendations[1:])
 
 	report.Firing = false
 	resolved := b.sendWorkload(report)

@@ -137,8 +137,8 @@ func (s *Summary) Measurements() []string {
 
 // Rank is the position of a row in the list and on the page.
 type Rank struct {
-	tier   tier
-	Impact *v1alpha1.Impact
+	tier tier
+	harm.Order
 }
 
 type tier int
@@ -154,16 +154,16 @@ const (
 func rankOf(i *v1alpha1.Impact, demoted bool) Rank {
 	switch {
 	case !harm.IsHarm(i):
-		return Rank{unharmed, i}
+		return Rank{unharmed, harm.Order{Impact: i}}
 	case demoted:
-		return Rank{notable, i}
+		return Rank{notable, harm.Order{Impact: i}}
 	}
-	return Rank{harmed, i}
+	return Rank{harmed, harm.Order{Impact: i}}
 }
 
 // Compare orders ranks, the worst first.
 func (r Rank) Compare(other Rank) int {
-	return cmp.Or(cmp.Compare(other.tier, r.tier), harm.Compare(r.Impact, other.Impact))
+	return cmp.Or(cmp.Compare(other.tier, r.tier), r.Order.Compare(other.Order))
 }
 
 // NeedsAttention reports whether a row should stand out.
@@ -199,7 +199,11 @@ func (s *Summary) rankProblems() Rank {
 	for _, k := range s.otherHarm {
 		all = append(all, rankOf(impactOf(k), k.Spec.Unverified))
 	}
-	return worstRank(all)
+
+	r := worstRank(all)
+	r.Urgency = leastUrgent - s.Main().urgencyOrder()
+	r.ThrottlePercentage = ptr.Deref(s.ShownThrottling(), 0)
+	return r
 }
 
 // RankOf returns the rank of a workload, including the findings that summaries leave out.

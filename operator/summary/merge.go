@@ -30,7 +30,7 @@ func Of(w *Workload) (all []*Summary) {
 	findOrAdd := func(kind, name, container string) *Summary {
 		k := key{name, container}
 		if known[k] == nil {
-			known[k] = &Summary{Namespace: w.Namespace, Kind: kind, Name: name, Container: container, Harm: w.Harm}
+			known[k] = &Summary{Namespace: w.Namespace, Kind: kind, Name: name, Container: container}
 			all = append(all, known[k])
 		}
 		return known[k]

@@ -136,12 +136,14 @@ func (s *Summary) Explains(cause string) bool {
 	return p.Type == typeOfCause || (limitIsTooLow && cause == advice.ByLimit)
 }
 
+const leastUrgent = 9
+
 // urgencyOrder returns the position of a problem among all problems, where 0 is the most urgent. Throttling
 // precedes waiting, because heavy throttling itself causes waiting. p may be nil.
 func (p *Problem) urgencyOrder() int {
 	switch {
 	case p == nil, p.Type == LimitTooHigh:
-		return 9
+		return leastUrgent
 	case p.Unverified:
 		return 8
 	case p.Type == Memory && p.Severity == advice.Critical:
@@ -335,9 +337,7 @@ func Unsummarized(of owner.Ref, pods []*v1alpha1.KernelWhisper) (lines []string)
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(byType)) {
-		worst := slices.MaxFunc(byType[name], func(a, b *v1alpha1.KernelWhisper) int {
-			return cmp.Compare(Harm(a), Harm(b))
-		})
+		worst := slices.MinFunc(byType[name], compareFindings)
 		line := Sentence(Headline(worst))
 		if n := countPods(byType[name]); n > 1 {
 			line += fmt.Sprintf(" %d pods are affected.", n)

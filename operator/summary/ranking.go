@@ -4,98 +4,25 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"k8s.io/utils/ptr"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
-
-const (
-	// unknown is the value that Harm uses for a factor that was not measured.
-	unknown = 0.5
-	// minIdleShare is the minimum of Harm's factor for idle CPU time. It is not 0, so that findings can
-	// still be ordered if the CPU was never idle.
-	minIdleShare = 0.05
-	// lasting is how long a finding must last to get its full weight. A new finding gets half of
-	// that weight.
-	lasting = time.Hour
-)
-
-// Harm scores a finding from 0 to 1. The score is a product of four factors. The first is the share
-// of time for which the container was delayed. The second is the share of that delay during which
-// the CPU was idle. The last two factors stand for the finding's severity and duration. A resolved
-// finding scores 0.
-func Harm(w *v1alpha1.KernelWhisper) float64 {
-	if w.Status.Phase == v1alpha1.Resolved {
-		return 0
-	}
-
-	e := &w.Spec.Evidence
-	delayedShare := unknown
-	idleShare := unknown
-	if e.ThrottlePercentage != nil {
-		delayedShare = *e.ThrottlePercentage / 100
-		if e.ThrottledIdlePercent != nil {
-			idleShare = max(*e.ThrottledIdlePercent/100, minIdleShare)
-		}
-	} else {
-		memory := evidence.DecodeMemory(e.Values)
-		stalledPercent := memory.SomePressurePercent.Else(evidence.DecodeCPUWait(e.Values).Percent)
-		delayedShare = stalledPercent.Times(0.01).Or(delayedShare)
-		if _, killed := memory.OOMKills.Positive(); killed {
-			delayedShare = 1
-		}
-	}
-
-	// The weight grows linearly from 0.5 for a new finding to 1 after an hour.
-	durationWeight := unknown
-	first := w.Status.FirstSeen
-	last := w.Status.LastSeen
-	if first != nil && last != nil {
-		durationWeight += (1 - unknown) * min(1, last.Sub(first.Time).Hours()/lasting.Hours())
-	}
-
-	return min(1, delayedShare) * idleShare * severityWeight(w.Spec.Severity) * durationWeight
-}
-
-// limitHarm is like Harm for a WorkloadWhisper. It takes the share of idle CPU time from the
-// findings of the workload's pods.
-func limitHarm(l *v1alpha1.WorkloadWhisper, pods []*v1alpha1.KernelWhisper) float64 {
-	if l.Status.Phase == v1alpha1.Resolved || l.Spec.Evidence.ThrottlePercentage == nil {
-		return 0
-	}
-	idleShare := 0.0
-	for _, k := range pods {
-		if idle := k.Spec.Evidence.ThrottledIdlePercent; idle != nil {
-			idleShare = max(idleShare, *idle/100, minIdleShare)
-		}
-	}
-	return min(1, *l.Spec.Evidence.ThrottlePercentage/100) * cmp.Or(idleShare, unknown) * severityWeight(l.Spec.Severity)
-}
-
-func severityWeight(s v1alpha1.Severity) float64 {
-	switch s {
-	case "critical":
-		return 1
-	case "warning":
-		return 0.5
-	}
-	return 0.25
-}
 
 // Workload holds the findings about one workload, or about a pod or cgroup that belongs to no
 // workload.
 type Workload struct {
 	Namespace, Name string
 	// Kind is empty if only the names of pods are known.
-	Kind string
-	// Harm is the harm of the worst finding.
-	Harm     float64
+	Kind     string
 	Whispers []*v1alpha1.KernelWhisper   // the worst first
-	Limits   []*v1alpha1.WorkloadWhisper // the worst first
+	Limits   []*v1alpha1.WorkloadWhisper // by name
 }
 
-// GroupByWorkload returns the workloads of all findings, the worst first.
+// GroupByWorkload returns the workloads of all findings, ordered by name.
 func GroupByWorkload(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.WorkloadWhisper) []*Workload {
 	type name struct{ namespace, kind, name string }
 	known := map[name]*Workload{}
@@ -118,7 +45,6 @@ func GroupByWorkload(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.Work
 	}
 
 	// The findings with a kind come first, so that the other findings can join their workloads.
-	harm := make(map[*v1alpha1.KernelWhisper]float64, len(whispers))
 	for _, withKind := range []bool{true, false} {
 		for _, k := range whispers {
 			if strings.Contains(k.Spec.Workload, "/") != withKind { // A workload has the form "deployment/web".
@@ -126,43 +52,42 @@ func GroupByWorkload(whispers []*v1alpha1.KernelWhisper, limits []*v1alpha1.Work
 			}
 			kind, owner := ownerAmong(limits, k)
 			w := findOrAdd(k.Namespace, kind, cmp.Or(k.Spec.CgroupPath, owner))
-			harm[k] = Harm(k)
 			w.Whispers = append(w.Whispers, k)
-			w.Harm = max(w.Harm, harm[k])
 		}
 	}
 
 	all := make([]*Workload, 0, len(known))
 	for _, w := range known {
-		w.sortFindings(harm)
-		if len(w.Limits) > 0 {
-			w.Harm = max(w.Harm, limitHarm(w.Limits[0], w.Whispers))
-		}
+		slices.SortFunc(w.Whispers, compareFindings)
+		slices.SortFunc(w.Limits, func(a, b *v1alpha1.WorkloadWhisper) int { return strings.Compare(a.Name, b.Name) })
 		all = append(all, w)
 	}
 
-	slices.SortFunc(all, compareWorkloads)
+	slices.SortFunc(all, compareWorkloadNames)
 	return all
 }
 
-// sortFindings puts the worst findings first. The argument holds the harm of each pod's finding.
-func (w *Workload) sortFindings(harm map[*v1alpha1.KernelWhisper]float64) {
-	slices.SortFunc(w.Whispers, func(a, b *v1alpha1.KernelWhisper) int {
-		return cmp.Or(cmp.Compare(harm[b], harm[a]), strings.Compare(a.Name, b.Name))
-	})
-	slices.SortFunc(w.Limits, func(a, b *v1alpha1.WorkloadWhisper) int {
-		return cmp.Or(cmp.Compare(limitHarm(b, w.Whispers), limitHarm(a, w.Whispers)), strings.Compare(a.Name, b.Name))
-	})
+// compareFindings orders the findings of pods, the worst first.
+func compareFindings(a, b *v1alpha1.KernelWhisper) int {
+	return cmp.Or(orderOf(a).Compare(orderOf(b)), strings.Compare(a.Name, b.Name))
 }
 
-// compareWorkloads orders workloads, the worst first.
-func compareWorkloads(a, b *Workload) int {
+func orderOf(k *v1alpha1.KernelWhisper) harm.Order {
+	if k.Status.Phase == v1alpha1.Resolved {
+		return harm.Order{}
+	}
+	return harm.Order{
+		Impact:             impactOf(k),
+		Urgency:            slices.Index([]v1alpha1.Severity{advice.Info, advice.Warning, advice.Critical}, k.Spec.Severity),
+		ThrottlePercentage: ptr.Deref(k.Spec.Evidence.ThrottlePercentage, 0),
+	}
+}
+
+func compareWorkloadNames(a, b *Workload) int {
 	return cmp.Or(
-		cmp.Compare(b.Harm, a.Harm),
-		cmp.Compare(len(b.Whispers), len(a.Whispers)),
 		strings.Compare(a.Namespace, b.Namespace),
 		strings.Compare(a.Name, b.Name),
-		strings.Compare(a.Kind, b.Kind),
+		strings.Compare(strings.ToLower(a.Kind), strings.ToLower(b.Kind)),
 	)
 }
 

@@ -1,12 +1,14 @@
 package summary
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
@@ -20,28 +22,6 @@ func whisper(pod string, severity v1alpha1.Severity, lasted time.Duration, e v1a
 
 func throttled(percent float64, idle *float64) v1alpha1.Evidence {
 	return v1alpha1.Evidence{ThrottlePercentage: &percent, ThrottledIdlePercent: idle}
-}
-
-// A container ranks first if it has been throttled for a long time while the CPU was idle.
-func TestHarm(t *testing.T) {
-	resolved := whisper("resolved", "critical", time.Hour, throttled(95, new(100.0)))
-	resolved.Status.Phase = v1alpha1.Resolved
-	order := []*v1alpha1.KernelWhisper{
-		whisper("needless, lasting", "critical", time.Hour, throttled(92, new(94.0))),
-		whisper("needless, new", "critical", time.Minute, throttled(92, new(94.0))),
-		whisper("not measured", "critical", time.Minute, throttled(92, nil)),
-		whisper("needless, of lower severity", "warning", time.Minute, throttled(60, new(70.0))),
-		whisper("starved", "warning", time.Minute, v1alpha1.Evidence{Values: map[string]float64{"runqueue_wait_percent": 70}}),
-		whisper("protected neighbours", "critical", time.Hour, throttled(95, new(0.0))),
-		whisper("protected neighbours, less", "critical", time.Hour, throttled(80, new(0.0))),
-		whisper("harmless", "info", time.Minute, throttled(5, new(0.0))),
-		resolved,
-	}
-	for i := 1; i < len(order); i++ {
-		assert.Greater(t, Harm(order[i-1]), Harm(order[i]), "%s before %s", order[i-1].Name, order[i].Name)
-	}
-	assert.LessOrEqual(t, Harm(whisper("", "critical", 100*time.Hour, throttled(100, new(100.0)))), 1.0)
-	assert.Zero(t, Harm(resolved))
 }
 
 func TestOwner(t *testing.T) {
@@ -93,19 +73,15 @@ func TestGroup(t *testing.T) {
 	for _, w := range all {
 		names = append(names, w.Kind+"/"+w.Name)
 	}
-	assert.Equal(t, []string{"Deployment/web", "/db", "//system.slice/nginx.service", "Deployment/api"}, names)
-	assert.Equal(t, "web-7d4b9c5f6-b2b4b", all[0].Whispers[0].Name, "the worst first")
-	assert.Len(t, all[0].Limits, 1)
+	assert.Equal(t, []string{"//system.slice/nginx.service", "Deployment/api", "/db", "Deployment/web"}, names)
+	assert.Equal(t, "web-7d4b9c5f6-b2b4b", all[3].Whispers[0].Name, "the worst first")
+	assert.Len(t, all[3].Limits, 1)
 	assert.Empty(t, GroupByWorkload(nil, nil))
 
 	named := whisper("one-of-many", "warning", time.Minute, throttled(30, nil))
 	named.Spec.Workload = "deployment/api"
 	all = GroupByWorkload([]*v1alpha1.KernelWhisper{named}, nil)
 	assert.Equal(t, "deployment/api", all[0].Kind+"/"+all[0].Name)
-
-	// The evidence of the pods also affects the rank of their WorkloadWhisper.
-	all = GroupByWorkload([]*v1alpha1.KernelWhisper{whisper("useful-0", "info", time.Minute, throttled(50, new(0.0)))}, []*v1alpha1.WorkloadWhisper{limit("useful", 50), limit("unknown", 20)})
-	assert.Equal(t, "unknown", all[0].Name)
 }
 
 func TestGroupRespectsTheKind(t *testing.T) {
@@ -125,4 +101,36 @@ func TestGroupRespectsTheKind(t *testing.T) {
 		}
 	}
 	assert.Equal(t, map[string][]string{"Deployment/redis": {"redis-7d4b9c5f6-x2x4q"}, "StatefulSet/redis": {"redis-0"}, "statefulset/web": {"web-0", "web-1"}}, pods)
+}
+
+// The operator's page sorts workloads by RankOf, and the plugin lists the result of All.
+func TestThePageAndTheListHaveOneOrder(t *testing.T) {
+	delayed := whisper("delayed-0", "warning", time.Minute, throttled(5, nil))
+	delayed.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.2}
+	pods := []*v1alpha1.KernelWhisper{
+		whisper("a-0", "info", time.Hour, throttled(60, new(100.0))),
+		whisper("c-0", "info", time.Hour, throttled(70, new(100.0))),
+		whisper("b-0", "info", time.Minute, throttled(70, nil)),
+		whisper("most-0", "info", time.Minute, throttled(90, new(0.0))),
+		delayed,
+	}
+	for _, k := range pods {
+		k.Spec.SignalType = event.TypeCPUThrottle
+		k.Spec.Workload = "statefulset/" + OwnerOfPod(k.Name)
+	}
+	want := []string{"delayed", "most", "b", "c", "a"}
+
+	var list []string
+	for _, s := range All(pods, nil) {
+		list = append(list, s.Name)
+	}
+	assert.Equal(t, want, list)
+
+	workloads := GroupByWorkload(pods, nil)
+	slices.SortStableFunc(workloads, func(a, b *Workload) int { return RankOf(a).Compare(RankOf(b)) })
+	var page []string
+	for _, w := range workloads {
+		page = append(page, w.Name)
+	}
+	assert.Equal(t, want, page)
 }

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
@@ -52,9 +51,6 @@ type Summary struct {
 	WorstReplica *v1alpha1.Replica `json:"worstReplica,omitempty"`
 	// Problems are sorted by urgency. The first problem determines the recommended action.
 	Problems []Problem `json:"problems,omitempty"`
-	// Harm is the score of the workload's worst finding; see package ranking. The JSON field is deprecated
-	// in favor of Impact, which determines the order.
-	Harm float64 `json:"harm"`
 	// Restarts lists why containers in the workload's pods were restarted recently.
 	Restarts []string `json:"restarts,omitempty"`
 	// RequestChange compares the waiting for a CPU before and after a recent change of the CPU request.
@@ -241,17 +237,13 @@ func CompareUrgency(a, b *Summary) int {
 	return cmp.Compare(a.Main().urgencyOrder(), b.Main().urgencyOrder())
 }
 
-// Compare orders summaries by impact. Equal impacts are ordered by the score of package ranking, and by urgency.
+// Compare orders summaries, the worst first.
 func Compare(a, b *Summary) int {
-	throttling := func(s *Summary) float64 { return ptr.Deref(s.ShownThrottling(), -1) }
-
 	return cmp.Or(
 		a.rank().Compare(b.rank()),
-		cmp.Compare(b.Harm, a.Harm),
-		CompareUrgency(a, b),
-		cmp.Compare(throttling(b), throttling(a)),
-		cmp.Compare(a.Ref(), b.Ref()),
 		cmp.Compare(a.Namespace, b.Namespace),
+		cmp.Compare(a.Name, b.Name),
+		cmp.Compare(a.Ref(), b.Ref()),
 		cmp.Compare(a.Container, b.Container),
 	)
 }

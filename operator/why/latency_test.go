@@ -114,7 +114,7 @@ func TestRequestsThatMissTheQueueAreNotTheLatency(t *testing.T) {
 }
 
 func TestALaterQueueTimeSaysNothingAboutAnIncident(t *testing.T) {
-	for _, queueSeconds := range []float64{0, delay.SaturatedMarker} {
+	for _, queueSeconds := range []float64{0, 20} {
 		r := recorded("cache-0", 200, during(func(s *event.RecordedStep) {
 			s.ThrottledPeriods = new(uint64(9))
 			s.Requests = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{

@@ -32,7 +32,7 @@ func podThrottledBy(use *event.QuotaUse, throttledPercent float64) *source.Workl
 	pod.Spec.Insights = a.Insights
 	pod.Spec.Severity = a.Severity
 	pod.Status.Recommendations = a.Recommendations
-	pod.Status.Recommendations[0].Command = "kubectl set resources --limits=cpu=1100m"
+	v1alpha1.ForCPULimit(pod.Status.Recommendations).Command = "kubectl set resources --limits=cpu=1100m"
 
 	return &source.Workload{Summary: *summary.All([]*v1alpha1.KernelWhisper{pod}, nil)[0]}
 }
@@ -86,7 +86,7 @@ func TestAMeasuredFixComesBeforeTheLimit(t *testing.T) {
 
 func TestWhyNamesTheMeasuredFixFirst(t *testing.T) {
 	pod := podThrottledBy(collectingJVM(86), 70)
-	answer := why.Answer{Container: "app", QuotaUse: pod.QuotaUse, Causes: []why.Cause{{Name: advice.ByLimit}}, Recommendations: pod.Recommendations[:1]}
+	answer := why.Answer{Container: "app", QuotaUse: pod.QuotaUse, Causes: []why.Cause{{Name: advice.ByLimit}}, Recommendations: []v1alpha1.Recommendation{*pod.Advice()}}
 
 	for want, current := range map[string]*source.Workload{
 		`To do +Check the heap size, as described above`:                 pod,

@@ -168,7 +168,6 @@ func (c *Cluster) measureAgain(ctx context.Context, t Target, stored []*Workload
 		default:
 			all[i].Problems = w.Problems
 			all[i].Restarts = w.Restarts
-			all[i].Harm = w.Harm
 			all[i].Unverified = w.Main().Unverified
 			all[i].Impact = w.Impact
 		}

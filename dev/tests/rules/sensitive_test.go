@@ -50,7 +50,7 @@ func TestOnlyAnnotatedWorkloadsGetAnAlertWithoutAServer(t *testing.T) {
 	}{
 		"webhook":          {slowWebhook(), "Container app was delayed by about 1.1s in its rare requests. The cause was throttling by its CPU limit of 500m."},
 		"consumer":         {lateConsumer(), "Container app had work queued for about 600ms. The cause"},
-		"saturated":        {gauges{"cpu_saturated": 1, "cpu_throttle_queue_seconds": 60}, "Container app kept using its whole CPU quota. The cause"},
+		"saturated":        {gauges{"cpu_saturated": 1}, "Container app kept using its whole CPU quota. The cause"},
 		"overloaded":       {gauges{"requests_rare_delay_seconds": 1.1, "cpu_throttle_queue_seconds": 3}, "Container app had work queued for about 3s."},
 		"one-slow-request": {gauges{"requests_rare_delay_seconds": 1.1, "requests_rare_delay_harmless": 1}, ""},
 		"short-delay":      {gauges{"requests_rare_delay_seconds": 0.02}, ""},

@@ -16,7 +16,7 @@ type FindingStatus struct {
 	Phase Phase `json:"phase,omitempty"`
 	// Impact is the worst harm that the problem causes. It is absent after the problem has ended.
 	Impact *Impact `json:"impact,omitempty"`
-	// Recommendations are possible fixes, best first. Only a "Try first" fix comes last.
+	// Recommendations are possible fixes, best first. Select a fix by its action, not by its position.
 	//
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16

@@ -77,7 +77,7 @@ type WorkloadEvidence struct {
 	// 1% of incoming work. It is the median of the last five minutes in the most affected replica.
 	ThrottleDelayLowerBoundSeconds *Seconds `json:"throttleDelayLowerBoundSeconds,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-	// background work. A value above 30 is no duration, but a deprecated form of saturated.
+	// background work. A value above 30 is no duration, and means saturated.
 	QueueSeconds *Seconds `json:"queueSeconds,omitempty"`
 	// Saturated is true if the container keeps using its whole CPU quota, so that a backlog may grow.
 	Saturated bool `json:"saturated,omitempty"`
