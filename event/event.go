@@ -251,7 +251,7 @@ type Prediction struct {
 	NextCPULimit *float64 `json:"next_cpu_limit,omitempty" above:"0" max:"8192"`
 	// BurstRatio is the predicted ratio if the current limit had a burst (cpu.max.burst) of one
 	// quota. ThreadsRatio is the predicted ratio if the number of concurrent threads were limited
-	// to the value of Threads. Only older exporter versions send these fields.
+	// to the value of Threads. The exporter does not send these fields, but other senders can.
 	BurstRatio   *float64 `json:"burst_throttle_ratio,omitempty" max:"1"`
 	Threads      *uint64  `json:"threads,omitempty" max:"8192"`
 	ThreadsRatio *float64 `json:"threads_throttle_ratio,omitempty" max:"1"`

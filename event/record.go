@@ -91,7 +91,7 @@ type ContainerRecord struct {
 	// QueueSeconds is the last known queue time at CPULimit, whatever the requested range is; see
 	// CPU.QueueSeconds. It is nil if the container was not throttled in the last hour.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
-	// QueueMeasuredAt is the end of the five minutes that QueueSeconds describes. Earlier exporters omit it.
+	// QueueMeasuredAt is the end of the five minutes that QueueSeconds describes.
 	QueueMeasuredAt time.Time `json:"queue_measured_at,omitzero"`
 	// SaturatedAt is when the container was last saturated at CPULimit, or zero; see CPU.Saturated.
 	SaturatedAt time.Time `json:"saturated_at,omitzero"`
@@ -146,7 +146,7 @@ type RecordedStep struct {
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
 	// Server reports that the container got more requests than health checks, scrapes and polls explain.
 	Server bool `json:"server,omitempty"`
-	// RequestsHarmed is the exporter's verdict that the CPU limit harms the requests. Earlier exporters omit it.
+	// RequestsHarmed is the exporter's verdict that the CPU limit harms the requests.
 	RequestsHarmed bool `json:"requests_harmed,omitempty"`
 
 	// MemoryStallSeconds is the time in which at least one thread stalled on memory ("some" in
@@ -167,7 +167,7 @@ type RecordedStep struct {
 	AcceptQueueOverflows *uint64 `json:"accept_queue_overflows,omitempty"`
 	ConnectionsRefused   *uint64 `json:"connections_refused,omitempty"`
 	Drops                *uint64 `json:"drops,omitempty"`
-	// DroppedDatagrams is the part of Drops that a full receive buffer caused. Earlier exporters omit it.
+	// DroppedDatagrams is the part of Drops that a full receive buffer caused.
 	DroppedDatagrams *uint64 `json:"dropped_datagrams,omitempty"`
 	// MayMissDatagrams reports that the node has dropped datagrams of an unknown owner, which may be this container.
 	MayMissDatagrams bool `json:"may_miss_datagrams,omitempty"`

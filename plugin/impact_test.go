@@ -29,7 +29,7 @@ func installFindings(t *testing.T, objects ...client.Object) *bareCluster {
 	return c
 }
 
-// The findings are as earlier releases stored them, with a bound for every container and without an impact.
+// The findings are as a user may write them, with a bound for every container and without an impact.
 func TestListPutsHarmFirst(t *testing.T) {
 	throttled := func(name string, percent float64, withheld string) *v1alpha1.KernelWhisper {
 		w := podFinding(event.TypeCPUThrottle, name)
@@ -52,9 +52,7 @@ func TestACgroupIsNoPod(t *testing.T) {
 	c := installFindings(t, w)
 
 	assert.Contains(t, c.output(t, "list"), "show cgroup/"+w.Spec.PodName)
-	for _, kind := range []string{"cgroup/", "pod/"} {
-		assert.Contains(t, c.output(t, "show "+kind+w.Spec.PodName), "CPU limit of cgroup /system.slice/nginx.service")
-	}
+	assert.Contains(t, c.output(t, "show cgroup/"+w.Spec.PodName), "CPU limit of cgroup /system.slice/nginx.service")
 }
 
 func TestShowComparesAResizedPod(t *testing.T) {

@@ -91,7 +91,7 @@ func DiagnoseRestart(r evidence.Restart) Diagnosis {
 	killedByProbe := r.Probe.Killed == evidence.Yes
 
 	// Runtimes report OOMKilled after any OOM kill in the container, even if the main process
-	// survived that kill. Exporters of earlier releases forward that status unchecked.
+	// survived that kill.
 	survivedOOMKill := killedByProbe && r.ExitCode.Known() && !r.ExitCode.Is(exitCode(sigkill))
 
 	switch {

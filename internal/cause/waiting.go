@@ -62,7 +62,7 @@ type Attribution struct {
 }
 
 // AttributeWaiting divides a container's waiting among the groups. It prefers the measured totals of the groups.
-// Alerts and earlier releases report only the largest neighbors, so the rest of the waiting is then
+// Alerts report only the largest neighbors, so the rest of the waiting is then
 // unknown.
 func AttributeWaiting(s Waiter, c event.Contention) Attribution {
 	a := Attribution{subject: s, percent: map[Competitor]float64{}, largest: c.CPUTakenBy}

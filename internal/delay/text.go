@@ -36,15 +36,6 @@ func OfRequests(percent, seconds float64) string {
 	return fmt.Sprintf("The CPU limit delayed %.1f%% of requests, by %.0f ms on average", percent, 1000*seconds)
 }
 
-// WorkloadInsights is like Insights, but returns the text that earlier releases stored about a workload.
-func WorkloadInsights(seconds *float64) []string {
-	insights := Insights(seconds)
-	for i := range insights {
-		insights[i] += " in the most affected pod"
-	}
-	return insights
-}
-
 // maxQueueSeconds is the longest queue time that is stated. A longer time depends on the length of the window.
 const maxQueueSeconds = 10
 

@@ -47,7 +47,7 @@ func TestEveryNumberOfARestartIsDecoded(t *testing.T) {
 
 func TestCPUWaitIsRelativeToTheTimeThatAContainerRan(t *testing.T) {
 	values := map[string]float64{"covered_seconds": 300, "runqueue_wait_seconds": 24}
-	assert.Equal(t, Measured(0.08), DecodeWindow(values).CPUWaitPerSecond(), "a finding of an earlier release")
+	assert.Equal(t, Measured(0.08), DecodeWindow(values).CPUWaitPerSecond(), "a user's own finding")
 	values["running_seconds"] = 30
 	assert.Equal(t, Measured(0.8), DecodeWindow(values).CPUWaitPerSecond())
 	assert.Equal(t, values, DecodeWindow(values).Values())

@@ -50,8 +50,8 @@ func (w Window) Values() map[string]float64 {
 func (w Window) Recorded() bool { return w.CoveredSeconds.value > 0 }
 
 // CPUWaitPerSecond returns the time that the container's threads waited for a CPU, divided by
-// RunningSeconds. Findings of earlier releases have no RunningSeconds, so CoveredSeconds is the
-// fallback.
+// RunningSeconds. If a finding lacks that value, as a user's own finding may, CoveredSeconds
+// stands in.
 func (w Window) CPUWaitPerSecond() Number {
 	return w.CPUWait.Seconds.Over(w.RunningSeconds.Else(w.CoveredSeconds))
 }

@@ -87,7 +87,7 @@ func OfWorkload(workload owner.Ref, finding v1alpha1.Finding, e v1alpha1.Workloa
 
 func ofRequests(workload owner.Ref, e v1alpha1.WorkloadEvidence, last *v1alpha1.Impact) *v1alpha1.Impact {
 	if e.AlertImpact != nil {
-		// For earlier exporters, the rules pool all replicas, so the worst replica can have a longer delay.
+		// The alert can be about other harm, or be older than the measurement of the worst replica.
 		return Worst(e.AlertImpact, ofThrottling(workload, serverEvidence(e.Requests, nil), last))
 	}
 	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
@@ -163,8 +163,8 @@ func DelayEvidence(e *v1alpha1.Evidence) delay.Evidence {
 		return serverEvidence(e.Requests, nil)
 	}
 
-	// Exporters of earlier releases send no e.Requests, and send the lower bound for every container. For
-	// them, only the other request fields show that the pod is a server.
+	// A user's own finding can have the lower bound without e.Requests. Only the other request fields then
+	// show that the pod is a server.
 	sawRequests := e.ThrottledRequestsPercent != nil || e.RequestsWithheld != ""
 	if e.Requests != nil || !sawRequests || e.ThrottleDelayLowerBoundSeconds == nil {
 		return serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds)

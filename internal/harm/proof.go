@@ -67,7 +67,6 @@ func SawPeakLoad(c v1alpha1.WorkloadChange) bool {
 
 	before := PeakLoadOf(v1alpha1.Replica{LimitCores: c.FromCores, ThrottlePercentage: c.BeforePercentage, Performance: c.Before})
 	peak := cmp.Or(c.PeakLoad, before)
-	peak.CappedAtCores = max(peak.CappedAtCores, before.CappedAtCores) // Earlier releases stored no cap.
 
 	if !IsBelowRecommendation(c) {
 		return ReachesLoad(LoadOf(c.After), peak, ComparableLoad)

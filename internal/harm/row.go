@@ -26,12 +26,8 @@ func Row(w *v1alpha1.WorkloadWhisper) v1alpha1.Replica {
 		return *st.WorstReplica
 	}
 
-	// The finding has ended, has no evidence about its current limit, or is from an earlier release.
+	// The finding has ended, or has no evidence about its current limit.
 	stored := ReplicaFromEvidence(w.Spec.Evidence, st.Impact)
-	if st.LimitCores == nil { // Earlier releases stored the mean usage, which belongs to the throttling of all replicas.
-		stored.ThrottlePercentage = w.Spec.Evidence.ThrottlePercentage
-	}
-
 	if n := len(st.Changes); n > 0 {
 		last := st.Changes[n-1]
 		activeAtNewLimit := st.Phase == v1alpha1.Active && event.SameLimit(last.LimitCores, stored.LimitCores)

@@ -22,7 +22,7 @@ const (
 
 // asSensitive returns what an impact means for a latency-sensitive workload. rareDelayIsHarmless is the exporter's verdict.
 func asSensitive(i *v1alpha1.Impact, rareDelayIsHarmless bool) *v1alpha1.Impact {
-	const minSeconds = delay.ContinuingFactor * delay.HarmfulSeconds // Earlier exporters send no verdict.
+	const minSeconds = delay.ContinuingFactor * delay.HarmfulSeconds // Alerts and users' own findings have no verdict.
 
 	switch {
 	case i.Type == v1alpha1.ImpactQueuedWork:

@@ -22,7 +22,7 @@ const (
 )
 
 // FaultHeader carries the Fault in the exporter's response to a readiness check. That endpoint needs no token, so
-// a check costs the API server nothing. Earlier exporters have the endpoint too, and send no header.
+// a check costs the API server nothing.
 const FaultHeader = "Kernel-Gossip-Fault"
 
 // UptimeHeader accompanies the exporter's metrics. It carries the time since the exporter began to measure, such as 1m5s.

@@ -33,7 +33,7 @@ func (m Maximum) Labels() map[string]string {
 	}
 }
 
-// MaximumOf reads the labels of the Lease. It returns nil for the Lease of an earlier release.
+// MaximumOf reads the labels of the Lease. It returns nil if a label is missing or invalid.
 func MaximumOf(labels map[string]string) *Maximum {
 	perNamespace, perNamespaceErr := strconv.Atoi(labels[labelPerNamespace])
 	total, totalErr := strconv.Atoi(labels[labelTotal])

@@ -17,8 +17,7 @@ func MaxStep(current float64) float64 {
 	return max(forSmallLimits, forLargeLimits)
 }
 
-// ExceedsStep reports whether a recommended limit is more than [MaxStep] allows. Exporters of
-// earlier releases recommend such limits while the demand is unknown, and don't mark them as steps.
+// ExceedsStep reports whether a recommended limit is more than [MaxStep] allows.
 func ExceedsStep(current, recommended float64) bool { return recommended > Round(MaxStep(current)) }
 
 // BusyCPUs returns the number of CPUs that a container's threads would keep busy. The argument is

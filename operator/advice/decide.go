@@ -153,7 +153,7 @@ func (f *Finding) decideFromEvidence() decision {
 	d.Millicores = limit.Millicores(limit.Fine(*target))
 	d.Kind = limit.Enough
 
-	// Exporters of earlier releases don't set RecommendedIsStep, so infer it from the size of the increase.
+	// Other senders and users may not set RecommendedIsStep, so also infer it from the size of the increase.
 	isUnmarkedStep := demandUnknown && current != nil && limit.ExceedsStep(*current, *target)
 	switch {
 	case isRestart:

@@ -135,8 +135,8 @@ func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]strin
 			budget := b.budgetOf(ctx, version, kind, m, inherited)
 			b.addWorkloadSensitivity(ctx, found, referenceTo(version, kind, m), m, budget)
 
-			// An inherited budget also gets a series, because the rules of earlier releases don't read the
-			// namespace's series. Jobs are exempt, because there are too many.
+			// An inherited budget also gets a series, because the metric lists all workloads without the
+			// default budget. Jobs are exempt, because there are too many.
 			repeatsNamespace := budget != rulesDefaultBudget && kind != "Job"
 			if budget != inherited || repeatsNamespace {
 				all = append(all, workloadBudget{m.Namespace, m.Name, kind, budget})

@@ -22,13 +22,13 @@ func TestFindFaults(t *testing.T) {
 		closed, unready bool
 		want            installation.Fault
 	}{
-		"healthy, or an earlier release": {status: 200},
-		"no probes":                      {status: 200, header: "probes-failed", want: installation.ProbesFailed},
-		"no delivery":                    {status: 200, header: "events-undelivered", want: installation.Undelivered},
-		"a later release":                {status: 200, header: "something-new"},
-		"needs a password":               {status: 401},
-		"firewall":                       {closed: true, want: installation.Unreachable},
-		"starting":                       {closed: true, unready: true},
+		"healthy":          {status: 200},
+		"no probes":        {status: 200, header: "probes-failed", want: installation.ProbesFailed},
+		"no delivery":      {status: 200, header: "events-undelivered", want: installation.Undelivered},
+		"a later release":  {status: 200, header: "something-new"},
+		"needs a password": {status: 401},
+		"firewall":         {closed: true, want: installation.Unreachable},
+		"starting":         {closed: true, unready: true},
 	} {
 		server := nettest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set(installation.FaultHeader, c.header)

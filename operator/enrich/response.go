@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -75,10 +74,6 @@ func (rr *responseReader) decodeRecord(ctx context.Context, body []byte) (r even
 }
 
 func describeErrorResponse(response *http.Response, body []byte) error {
-	if response.StatusCode == http.StatusNotFound {
-		return errors.New("the exporter is older than the operator and keeps no records; upgrade the exporter")
-	}
-
 	var p event.Problem
 	if json.Unmarshal(body, &p) != nil {
 		p.Message = fmt.Sprintf("%.200q", body)

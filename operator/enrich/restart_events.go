@@ -171,8 +171,7 @@ func addEvent(r *evidence.Restart, e *corev1.Event, life lifetime) {
 }
 
 // setProbeKind records whether the kubelet blames the startup probe or the liveness probe. If the
-// exporter assumed the other probe, the probe settings from the exporter are discarded. Exporters
-// of earlier releases always assume the liveness probe.
+// exporter assumed the other probe, the probe settings from the exporter are discarded.
 func setProbeKind(p *evidence.Probe, startup bool) {
 	assumedStartup := p.Startup == evidence.Yes
 	if startup == assumedStartup {

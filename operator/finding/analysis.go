@@ -87,11 +87,6 @@ func AnalyseFile(old *v1alpha1.KernelWhisper, now time.Time) (w *v1alpha1.Kernel
 
 	w.Spec.Source = v1alpha1.SourceManual
 	a := Advise(w)
-	analyzedByEarlierRelease := !known && w.Status.Phase != "" // Earlier releases analyzed files without adding the annotation.
-	if analyzedByEarlierRelease {
-		last.insights = hashJSON(a.Insights)
-		last.severity = hashJSON(a.Severity)
-	}
 
 	// The operator fills in a field if the field is empty, or still has the value of the last analysis.
 	filledIn := analysis{insights: "-", severity: "-"} // "-" matches no hash, and marks a field that the user set.
@@ -104,9 +99,7 @@ func AnalyseFile(old *v1alpha1.KernelWhisper, now time.Time) (w *v1alpha1.Kernel
 		filledIn.severity = hashJSON(a.Severity)
 	}
 
-	if !analyzedByEarlierRelease {
-		AnalyseStatus(w, now)
-	}
+	AnalyseStatus(w, now)
 	annotation := fmt.Sprintf("spec=%s insights=%s severity=%s", hashJSON(w.Spec), filledIn.insights, filledIn.severity)
 	metav1.SetMetaDataAnnotation(&w.ObjectMeta, annotationAnalysis, annotation)
 

@@ -85,7 +85,7 @@ func addResources(s *event.Signal, pod *corev1.Pod) {
 	if hasPodLimit && !hasOwnLimit && cpu.PodLimit == nil {
 		cpu.PodLimit = &event.PodLimit{} // Even an empty value marks the limit as pod-level.
 	}
-	// A recommended limit means nothing without the current limit, which the alerts of earlier rules lack.
+	// A recommended limit means nothing without the current limit, which Pixie's reports can lack.
 	lacksLimit := cpu.RecommendedCPULimit != nil && cpu.CPULimit == nil
 	if current := resources.Limits.Cpu(); lacksLimit && !current.IsZero() {
 		cpu.CPULimit = new(current.AsApproximateFloat64())

@@ -17,7 +17,7 @@ func TestBacklogHasOnePrediction(t *testing.T) {
 	assert.Equal(t, []v1alpha1.CurvePoint{{LimitCores: 1, ThrottlePercentage: 1}}, m.evidence(v1alpha1.LimitUntold).Curve)
 }
 
-func TestAnEarlierExportersLargeLimitIsAStep(t *testing.T) {
+func TestALargeLimitIsAStep(t *testing.T) {
 	for recommended, step := range map[float64]bool{2.1: false, 10.4: true} {
 		m := &measurements{unknownDemandShare: 1}
 		m.CPULimitCores, m.NeededCPULimitCores = new(1.0), &recommended

@@ -19,7 +19,7 @@ import (
 const outlierTimeout = 2 * time.Second
 
 // unharmedFleets returns the containers with several replicas in which the rules find no harmful delay. Without the
-// record impact:rank, the rules are missing or too old to decide.
+// record impact:rank, the rules are missing.
 func (s selection) unharmedFleets() string {
 	fleets := "count by (" + byContainer + ") (group by (" + byContainer + ", pod) (" + s.info() + ")) > 1"
 	onContainer := " on (" + byContainer + ") "

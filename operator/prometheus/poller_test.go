@@ -54,14 +54,14 @@ func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case m.limit == 0:
 	case strings.HasPrefix(q, "count by"):
 		put(3)
-	case strings.Contains(q, "_limit_enough_cores"):
+	case strings.Contains(q, "_limit_enough_"):
 		put(m.enough, "budget", "0.01", "source", "replicas")
 	case strings.Contains(q, "_untold_periods:ratio"):
 		put(m.untold)
 	case strings.Contains(q, ":ended"):
 	case strings.HasPrefix(q, "min by"):
 		put(m.limit)
-	case strings.Contains(q, "count_over_time"):
+	case strings.Contains(q, "observed_hours") && !strings.Contains(q, "week_covered"):
 		put(m.hours)
 	case strings.HasPrefix(q, "time()"):
 		put(3600, "limit", fmt.Sprint(m.limit))

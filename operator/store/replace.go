@@ -112,10 +112,7 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 	case *v1alpha1.KernelWhisper:
 		r.meta = &w.ObjectMeta
 		r.about = event.Head{Type: string(w.Spec.SignalType), Namespace: w.Namespace, PodName: w.Spec.PodName, ContainerName: w.Spec.ContainerName}
-		r.impact = w.Status.Impact
-		if r.impact == nil { // An earlier release stored the finding.
-			r.impact = harm.OfPod(w)
-		}
+		r.impact = cmp.Or(w.Status.Impact, harm.None())
 
 		canBeRestored := w.Status.Resize == nil
 		return r, w.Status.Phase == v1alpha1.Active && !w.Spec.Unverified && canBeRestored

@@ -70,10 +70,6 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 	if g := r.StayGuaranteed; g != nil {
 		a.Guaranteed = &Action{Reason: g.Reason, Command: g.Command}
 	}
-	warningsAreInReason := r.Explanation == "" && r.Warnings != ""
-	if warningsAreInReason { // An earlier release stored no text without the warnings.
-		return a
-	}
 
 	for line := range strings.Lines(r.Warnings) {
 		for warning := range strings.SplitSeq(strings.TrimSpace(line), "Warning: ") { // The output has its own label.

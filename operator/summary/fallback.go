@@ -13,7 +13,7 @@ import (
 // fallBackToPods takes the values about the CPU limit from a pod's finding, and returns that finding
 // or nil. An active finding with observations is the operator's complete answer, and needs no fallback.
 // The fallback is for bare pods, for the minutes before a workload gets its finding, and for the
-// operators of earlier releases.
+// store directory.
 func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
 	if w := s.Workload; w != nil && !s.resolved && len(w.Status.Observations) > 0 {
 		return nil

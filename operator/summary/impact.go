@@ -13,7 +13,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// impactOf returns the impact of a pod's active finding. Earlier releases stored none.
+// impactOf returns the impact of a pod's active finding. A user's own finding has none until the operator analyzes it.
 func impactOf(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 	if k.Status.Impact != nil {
 		return k.Status.Impact
@@ -119,12 +119,11 @@ func (s *Summary) IsSlowedDown() bool {
 	return s.Finding != "" && s.Problem(LimitTooHigh) == nil && !s.IsResizedInPlace()
 }
 
-// Measurements returns the insights other than those about the delay, which is part of the impact. Earlier
-// releases stated a delay even for containers that serve nothing.
+// Measurements returns the insights other than those about the delay, which is part of the impact.
 func (s *Summary) Measurements() []string {
 	var delays []string
 	if w := s.Workload; w != nil {
-		delays = append(delay.WorkloadInsights(w.Spec.Evidence.ThrottleDelayLowerBoundSeconds), harm.Describe(w.Status.Impact))
+		delays = append(delays, harm.Describe(w.Status.Impact))
 	}
 	for _, k := range s.PodFindings {
 		delays = append(delays, delay.Insights(k.Spec.Evidence.ThrottleDelayLowerBoundSeconds)...)

@@ -41,7 +41,7 @@ func Of(w *Workload) (all []*Summary) {
 		s.Workload = l
 	}
 
-	// Earlier releases stored a pod's owner without validating it.
+	// A user's own finding can have any text as its workload.
 	workloadIsKnown := len(w.Limits) > 0 || event.IsWorkload(w.Kind, w.Name)
 	for _, k := range w.Whispers {
 		if TypeOf(k) == "" {

@@ -133,7 +133,7 @@ func TestCheaperFixesNeverReplaceTheLimit(t *testing.T) {
 	w[0].Status.Recommendations = append([]v1alpha1.Recommendation{{Action: "reduce_parallelism"}, {Action: "remove_cpu_limit"}}, raise("12000m")...)
 	s := All(nil, w)[0]
 	assert.Equal(t, "Set the CPU limit of container app to 12000m (now 200m).", s.Headline())
-	assert.Equal(t, cheaper.List{{Kind: cheaper.Threads}}, s.Answer().Try, "an earlier release did not check the removal")
+	assert.Equal(t, cheaper.List{{Kind: cheaper.Threads}}, s.Answer().Try, "nothing has checked the removal")
 	assert.Empty(t, s.Answer().Others)
 
 	w[0].Status.RequestWithoutLimitCores = new(0.1)
@@ -149,12 +149,4 @@ func TestAnActionHasEachFactOnce(t *testing.T) {
 	assert.Equal(t, "It is enough.", a.Reason)
 	assert.Equal(t, []string{"Helm manages it.", "It is down.", "It waits."}, a.Warnings)
 	assert.Equal(t, "kubectl gossip fix a.b PATH", a.Command)
-}
-
-func TestAnEarlierReleasesWarningsAreNeverCut(t *testing.T) {
-	a := ActionOf(v1alpha1.Recommendation{
-		Action: "increase_cpu_limits", SuggestedValue: "1100m", LimitKind: "Enough", Reason: "It is enough. Warning: it is down.", Warnings: "Warning: it is down.",
-	})
-	assert.Equal(t, "It is enough. Warning: it is down.", a.Reason)
-	assert.Empty(t, a.Warnings, "the reason has them")
 }

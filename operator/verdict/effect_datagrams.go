@@ -1,8 +1,6 @@
 package verdict
 
 import (
-	"k8s.io/utils/ptr"
-
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
@@ -15,16 +13,12 @@ type datagramTally struct {
 }
 
 func (t *datagramTally) add(s *event.RecordedStep) {
-	dropped := s.DroppedDatagrams
-	if dropped == nil && ptr.Equal(s.Drops, new(uint64(0))) { // Earlier exporters record only the sum of all reasons.
-		dropped = s.Drops
-	}
-	if dropped == nil || s.MayMissDatagrams {
+	if s.DroppedDatagrams == nil || s.MayMissDatagrams {
 		t.hasGaps = true
 		return
 	}
 
-	t.dropped += float64(*dropped)
+	t.dropped += float64(*s.DroppedDatagrams)
 	t.seconds += s.Seconds
 }
 

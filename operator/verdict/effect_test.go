@@ -109,17 +109,16 @@ func TestMeasureLostDatagrams(t *testing.T) {
 		runs runs
 		want *float64
 	}{
-		"only other drops":                  {runs{run("a", "app", loses(0))}, new(0.0)},
-		"a resize in place":                 {runs{resized}, new(90.0)},
-		"a loss during the boot":            {runs{booted}, new(0.0)},
-		"unequal replicas":                  {runs{run("a", "app", loses(0)), run("b", "app", loses(90))}, new(90.0)},
-		"a pod-level limit":                 {runs{run("a", "app", loses(40)), run("a", "log", loses(50))}, new(90.0)},
-		"no network probe":                  {runs{run("a", "app", step{})}, nil},
-		"the owner is unknown":              {runs{run("a", "app", loses(0), unowned)}, nil},
-		"one replica is unknown":            {runs{run("a", "app", loses(0)), run("b", "app", unowned)}, nil},
-		"a loss beside an unknown replica":  {runs{run("a", "app", loses(90)), run("b", "app", unowned)}, new(90.0)},
-		"an earlier exporter without drops": {runs{run("a", "app", step{Drops: new(uint64(0))})}, new(0.0)},
-		"an earlier exporter with drops":    {runs{run("a", "app", step{Drops: new(uint64(9))})}, nil},
+		"only other drops":                 {runs{run("a", "app", loses(0))}, new(0.0)},
+		"a resize in place":                {runs{resized}, new(90.0)},
+		"a loss during the boot":           {runs{booted}, new(0.0)},
+		"unequal replicas":                 {runs{run("a", "app", loses(0)), run("b", "app", loses(90))}, new(90.0)},
+		"a pod-level limit":                {runs{run("a", "app", loses(40)), run("a", "log", loses(50))}, new(90.0)},
+		"no network probe":                 {runs{run("a", "app", step{})}, nil},
+		"the owner is unknown":             {runs{run("a", "app", loses(0), unowned)}, nil},
+		"one replica is unknown":           {runs{run("a", "app", loses(0)), run("b", "app", unowned)}, nil},
+		"a loss beside an unknown replica": {runs{run("a", "app", loses(90)), run("b", "app", unowned)}, new(90.0)},
+		"no count of datagrams":            {runs{run("a", "app", step{Drops: new(uint64(9))})}, nil},
 	} {
 		meter := NewMeter(1)
 		meter.Add(event.Record{Containers: c.runs})

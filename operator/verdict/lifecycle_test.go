@@ -62,17 +62,7 @@ func deleteWorkload(w *world) {
 
 func wait(d time.Duration) func(*world) { return func(w *world) { w.now = w.now.Add(d) } }
 
-// upgrade removes what earlier releases did not store.
-func upgrade(w *world) {
-	f := w.finding()
-	f.Status.Observations = nil
-	f.Status.LimitCores = nil
-	f.Status.WorstReplica = nil
-	f.Status.Peaks = nil
-	f.Status.TemplateLimitCores = nil
-	require.NoError(w, w.api.Status().Update(w.Context(), f))
-	w.startOperator()
-}
+func restartOperator(w *world) { w.startOperator() }
 
 const (
 	throttled   = "200m to 1100m"
@@ -115,7 +105,7 @@ func TestLifeCycles(t *testing.T) {
 		}},
 		{"finished", runs, []step{{finish, ended}, {wait(10 * time.Minute), "none"}, {deleteWorkload, "none"}}},
 		{"deleted", recurring + " " + runs, []step{{deleteWorkload, ended}, {wait(10 * time.Minute), "none"}}},
-		{"upgraded", recurring, []step{{upgrade, throttled}, {removePods, throttled}, {upgrade, throttled}, {rollOut(1.1), fixed}, {upgrade, fixed}}},
+		{"operator restarted", recurring, []step{{restartOperator, throttled}, {removePods, throttled}, {restartOperator, throttled}, {rollOut(1.1), fixed}, {restartOperator, fixed}}},
 	}
 	setups := []struct {
 		name     string

@@ -86,7 +86,7 @@ func (in Input) recordAsPeak(r v1alpha1.Replica) v1alpha1.Replica {
 	return harm.PeakEndedAt(r, in.Now)
 }
 
-// addMissingNeeds completes the peaks of earlier releases, which stored a need only in the observation.
+// addMissingNeeds gives the need that the pods reported to peaks without a need, such as past harm from Prometheus.
 func addMissingNeeds(peaks []v1alpha1.Replica, stored []v1alpha1.Observation) {
 	for _, o := range stored {
 		for i, p := range peaks {

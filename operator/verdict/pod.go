@@ -97,7 +97,7 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 	e.LatencySensitive = from.LatencySensitive
 	e.DroppedDatagramsPerSecond = from.DroppedDatagramsPerSecond
 	e.ReplicaSeverity = harm.ThrottlingOfPod(w.Spec).Severity()
-	if from.Requests != nil { // Earlier exporters send the bound even for containers that serve nothing.
+	if from.Requests != nil { // The bound says nothing about a container that serves no requests.
 		e.ThrottleDelayLowerBoundSeconds = harm.DelayEvidence(from).LowerBoundSeconds
 	}
 

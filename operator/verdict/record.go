@@ -45,39 +45,7 @@ func Observations(w *v1alpha1.WorkloadWhisper) []v1alpha1.Observation {
 	if w == nil {
 		return nil
 	}
-	fromEarlierRelease := w.Status.Phase == v1alpha1.Active && len(w.Status.Observations) == 0
-	if fromEarlierRelease {
-		return []v1alpha1.Observation{observationInSpec(w)}
-	}
 	return w.Status.Observations
-}
-
-// observationInSpec rebuilds the observation of a finding from an earlier release. Those releases stored no
-// observations, but only the best report, in the spec.
-func observationInSpec(w *v1alpha1.WorkloadWhisper) v1alpha1.Observation {
-	o := v1alpha1.Observation{
-		Source:     v1alpha1.ObservedByAlert,
-		Finding:    w.Spec.Finding,
-		Since:      ptr.Deref(w.Spec.DetectedAt, w.CreationTimestamp),
-		ObservedAt: ptr.Deref(w.Status.LastSeen, metav1.Time{}),
-		Unverified: w.Spec.Unverified,
-		Evidence:   w.Spec.Evidence,
-	}
-	if w.Status.ObservedGeneration == w.Generation { // Otherwise, anyone may have edited the spec.
-		o.Reporter = w.Status.Reporter
-	}
-
-	switch w.Status.Reason() {
-	case v1alpha1.ReasonMeasured:
-		o.Source = v1alpha1.ObservedByPrometheus
-	case v1alpha1.ReasonPodFindings:
-		o.Source = v1alpha1.ObservedByPods
-		if r := v1alpha1.ForCPULimit(w.Status.Recommendations); r != nil {
-			o.Confidence = r.Confidence
-		}
-	}
-
-	return o
 }
 
 // record applies reports to the stored observations. A report changes only the observation of its

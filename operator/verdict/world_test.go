@@ -277,7 +277,7 @@ func (w *world) answerQuery(out http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(out, `{"status":"success","data":{"resultType":"vector","result":%s}}`, text)
 }
 
-// valueOf also returns ended runs of every kind, as the rules of earlier releases recorded them.
+// valueOf returns ended runs of every kind.
 func (w *world) valueOf(query string) (value float64, found bool) {
 	isSum := strings.HasPrefix(query, "sum by")
 	switch {
@@ -289,7 +289,7 @@ func (w *world) valueOf(query string) (value float64, found bool) {
 		return float64(w.endedAt.Unix()), w.pod == nil
 	case strings.Contains(query, "cpu_limit_cores:ended"), strings.HasPrefix(query, "min by"):
 		return w.limit, w.limit > 0
-	case strings.Contains(query, "_limit_enough_cores"):
+	case strings.Contains(query, "_limit_enough_"):
 		return needed, true
 	case strings.HasPrefix(query, "time()"):
 		return 3600, true

@@ -21,7 +21,7 @@ func TestMemoryAdviceFollowsTheRecordedShortage(t *testing.T) {
 		"a kill at its limit":    {"container", 1, 0, advice.IncreaseMemoryLimits},
 		"a stall on a full node": {"node", 0, 0, advice.ReviewResourceRequests},
 		"a kill on a full node":  {"node", 1, 0, advice.ReviewResourceRequests},
-		"an earlier exporter":    {"", 1, 0, advice.ReviewResourceRequests},
+		"an unknown scope":       {"", 1, 0, advice.ReviewResourceRequests},
 	} {
 		r := recorded("web-0", 200, during(func(s *event.RecordedStep) {
 			s.MemoryStallSeconds = new(0.3)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -18,14 +17,10 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-// Effect describes what happens when a user runs a recommendation's command. It returns "" if that
-// is unknown.
+// Effect describes what happens when a user runs a recommendation's command. It returns "" if there is no command.
 func Effect(r v1alpha1.Recommendation) string {
-	switch {
-	case r.Command == "":
+	if r.Command == "" {
 		return ""
-	case r.Effect == "" && strings.HasPrefix(r.Command, "kubectl set resources "): // Earlier releases stored no effect.
-		return "The pods are replaced according to the workload's update strategy."
 	}
 	return r.Effect
 }

@@ -65,8 +65,6 @@ func TestEffectPromisesNoRollingUpdate(t *testing.T) {
 		w, _ := Merge(nil, Template{}, r, noon())
 		stored := w.Status.Recommendations[0]
 		assert.Contains(t, Effect(stored), want)
-		stored.Effect = "" // Earlier releases stored no effect.
-		assert.Contains(t, Effect(stored), "according to the workload's update strategy")
 		stored.Command = ""
 		assert.Empty(t, Effect(stored))
 	}

@@ -169,9 +169,6 @@ func explainErrorResponse(response *http.Response, body []byte) error {
 		p.Message = strings.TrimSpace(string(body[:min(len(body), 300)]))
 	}
 
-	if response.StatusCode == http.StatusNotFound {
-		p.Message = "it is older than this plugin; upgrade it"
-	}
 	if strings.Contains(p.Message, "HTTP request to an HTTPS server") {
 		p.Message = "it uses TLS; set --operator-url to an https:// address, and put the CA into --operator-http-config"
 	}

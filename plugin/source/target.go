@@ -26,11 +26,9 @@ func ParseTarget(args []string, container string) (Target, error) {
 // Among returns the workloads that match the target.
 func (t Target) Among(all []*Workload) []*Workload {
 	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool {
-		isCgroupAsPod := w.CgroupPath != "" && IsKind("Pod", t.Kind) // Earlier releases listed cgroups as pods.
-		hasKind := IsKind(w.Kind, t.Kind) || isCgroupAsPod
 		hasContainer := t.Container == "" || w.Concerns(t.Container)
 
-		matches := hasKind && w.Name == t.Name && hasContainer
+		matches := IsKind(w.Kind, t.Kind) && w.Name == t.Name && hasContainer
 		return !matches
 	})
 }

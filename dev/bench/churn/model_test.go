@@ -70,13 +70,13 @@ var metrics = map[string]metric{
 	"kernel_gossip_cpu_throttled_seconds_total": {0, 0.3, nil},
 	"kernel_gossip_cpu_usage_seconds_total":     {0.1, 0.4, nil},
 
-	"workload:kernel_gossip_cpu_limit_cores:min":                {0.5, 0.5, nil},
-	"workload:kernel_gossip_cpu_limit_cores:ended":              {0.5, 0.5, nil},
-	"workload:kernel_gossip_cpu_usage_cores:max1h":              {0.1, 0.4, nil},
-	"workload:kernel_gossip_cpu_limit_known_periods:increase1h": {36000, 36000, nil},
-	"workload:kernel_gossip_observed_hours:count7d":             {1, 1, nil},
-	"workload:kernel_gossip_cpu_limit_costly_cores:max7d":       {0, 0.5, []string{"run", "long"}},
-	"workload:kernel_gossip_cpu_limit_enough_cores:max7d":       {0.45, 1.1, []string{"budget", "0.01", "source", "replicas"}},
+	"workload:kernel_gossip_cpu_limit_cores:min":                   {0.5, 0.5, nil},
+	"workload:kernel_gossip_cpu_limit_cores:ended":                 {0.5, 0.5, nil},
+	"workload:kernel_gossip_cpu_usage_cores:max1h":                 {0.1, 0.4, nil},
+	"workload:kernel_gossip_cpu_limit_known_periods:increase1h":    {36000, 36000, nil},
+	"workload:kernel_gossip_observed_hours:count7d":                {1, 1, nil},
+	"workload:kernel_gossip_cpu_limit_costly_cores:max7d":          {0, 0.5, []string{"run", "long"}},
+	"workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d": {0.45, 1.1, []string{"budget", "0.01", "source", "replicas", "phase", "running"}},
 }
 
 // Select implements storage.Querier.

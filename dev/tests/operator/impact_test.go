@@ -95,7 +95,7 @@ func (m mixedWorkload) report(t *testing.T, o *process, p *corev1.Pod) {
 		cores := c.Resources.Limits.Cpu().AsApproximateFloat64()
 		cpu := event.CPU{
 			ThrottlePercentage: m.throttledPercent, PeriodSeconds: 60, CPULimit: &cores, ActualCPUUsage: new(cores / 4), RecommendedCPULimit: new(1.1),
-			ThrottleDelayLowerBoundSeconds: new(0.088), // Earlier exporters send the bound for every container.
+			ThrottleDelayLowerBoundSeconds: new(0.088), // The bound counts only for a server.
 		}
 		if m.delaySeconds > 0 {
 			cpu.Requests = &event.Requests{WindowSeconds: 300, PerSecond: 4, SlowestSeconds: new(m.delaySeconds + 0.08), SlowestThrottledSeconds: &m.delaySeconds}

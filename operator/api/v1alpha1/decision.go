@@ -28,26 +28,8 @@ func (r Recommendation) Decision() (limit.Decision, bool) {
 		return limit.Decision{}, false
 	}
 
-	d := limit.Decision{Millicores: q.MilliValue(), Kind: limit.Kind(r.LimitKind), CappedBy: limit.Cap(r.CappedBy)}
-	if d.Kind != "" {
-		return d, true
-	}
-
-	// Earlier releases stored the kind and the cap only as text. These are their words, so they must
-	// not follow a change of the current wording.
-	switch {
-	case strings.Contains(r.Reason, "This limit is enough for the threads that"):
-		d.Kind = limit.Backlog
-	case strings.Contains(r.Reason, "This limit is a step"), r.Action == "raise_and_remeasure":
-		d.Kind = limit.Step
-	}
-
-	if strings.Contains(r.Reason, "needs more than the namespace allows") {
-		d.CappedBy = limit.ByNamespace
-	}
-
-	d.Kind = cmp.Or(d.Kind, limit.Enough)
-	return d, true
+	kind := cmp.Or(limit.Kind(r.LimitKind), limit.Enough)
+	return limit.Decision{Millicores: q.MilliValue(), Kind: kind, CappedBy: limit.Cap(r.CappedBy)}, true
 }
 
 // SetDecision stores a recommended CPU limit in r.
