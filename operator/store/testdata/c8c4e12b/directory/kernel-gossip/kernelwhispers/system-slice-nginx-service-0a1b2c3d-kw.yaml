@@ -1,7 +1,7 @@
 apiVersion: kernel-gossip.dev/v1alpha1
 kind: KernelWhisper
 metadata:
-  creationTimestamp: "2026-12-21T02:40:33Z"
+  creationTimestamp: "2027-01-05T10:34:49Z"
   generation: 1
   labels:
     app.kubernetes.io/managed-by: kernel-gossip
@@ -9,7 +9,8 @@ metadata:
   name: system-slice-nginx-service-0a1b2c3d-kw
   namespace: kernel-gossip
 spec:
-  detectedAt: "2026-12-21T02:38:32Z"
+  cgroupPath: /system.slice/nginx.service
+  detectedAt: "2027-01-05T10:34:48Z"
   evidence:
     actualCPUCores: 1
     cpuLimitCores: 1
@@ -17,43 +18,48 @@ spec:
     throttlePercentage: 80
   insights:
   - 'CPU throttling detected: 80.0% throttled'
-  - Application experiencing severe resource starvation
   nodeName: node-1
   podName: system-slice-nginx-service-0a1b2c3d
-  severity: critical
+  severity: warning
   signalType: cpu_throttle
   source: ebpf
 status:
+  columns:
+    impact: none measured
+    limit: 1000m
+    setTo: 2100m
+    throttled: 80%
+    usage: 1000m
   conditions:
-  - lastTransitionTime: "2026-12-21T02:40:33Z"
-    message: a source says so, and none has taken it back
+  - lastTransitionTime: "2027-01-05T10:34:49Z"
+    message: reported by at least one source and not resolved
     observedGeneration: 1
     reason: Signalled
     status: "True"
     type: Active
-  - lastTransitionTime: "2026-12-21T02:40:33Z"
-    message: status speaks of the present spec
+  - lastTransitionTime: "2027-01-05T10:34:49Z"
+    message: the recommendations match the current spec
     observedGeneration: 1
     reason: AdviceGiven
     status: "True"
     type: Analysed
-  firstSeen: "2026-12-21T02:40:33Z"
-  lastSeen: "2026-12-21T02:40:33Z"
+  firstSeen: "2027-01-05T10:34:49Z"
+  impact:
+    type: NoMeasuredHarm
+  lastSeen: "2027-01-05T10:34:49Z"
   observedGeneration: 1
   occurrences: 1
   phase: Active
   recommendations:
   - action: increase_cpu_limits
+    command: systemctl set-property nginx.service CPUQuota=210%
     confidence: low
-    reason: Throttled time is not known, so the limit of 1.00 cores is raised by the
-      share of periods that exhausted it, 80.0%. Raise, then measure again.
-    suggestedValue: 1800m
-  - action: review_resource_requests
-    confidence: medium
-    reason: 'Requests decide where the pod is scheduled and its share of a contended
-      node: ask for at least the 1.00 cores that it uses while throttled.'
-    suggestedValue: 1000m
+    limitKind: Step
+    reason: The container is throttled in 80.0% of periods at a limit of 1000m. This
+      limit is a step that may be too low or too high, because throttling hides the
+      demand.
+    suggestedValue: 2100m
   sources:
   - active: true
     name: ebpf
-    observedAt: "2026-12-21T02:38:32.000000Z"
+    observedAt: "2027-01-05T10:34:48.743161Z"
