@@ -406,7 +406,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1098,7 +1098,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1173,7 +1173,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 is no duration, but a deprecated form of saturated.
+                            background work. A value above 30 is no duration, and means saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1238,7 +1238,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 is no duration, but a deprecated form of saturated.
+                            background work. A value above 30 is no duration, and means saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1367,7 +1367,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1401,8 +1401,8 @@ spec:
                 - limitCores
                 type: object
               recommendations:
-                description: Recommendations are possible fixes, best first. Only
-                  a "Try first" fix comes last.
+                description: Recommendations are possible fixes, best first. Select
+                  a fix by its action, not by its position.
                 items:
                   description: Recommendation is a possible fix.
                   properties:

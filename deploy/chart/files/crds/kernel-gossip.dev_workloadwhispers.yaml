@@ -159,7 +159,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          background work. A value above 30 is no duration, and means saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -398,7 +398,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          background work. A value above 30 is no duration, and means saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -458,7 +458,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -714,7 +714,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 is no duration, but a deprecated form of saturated.
+                            background work. A value above 30 is no duration, and means saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -779,7 +779,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 is no duration, but a deprecated form of saturated.
+                            background work. A value above 30 is no duration, and means saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1070,7 +1070,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          background work. A value above 30 is no duration, and means saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1127,7 +1127,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1225,7 +1225,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1376,7 +1376,7 @@ spec:
                             queueSeconds:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                                background work. A value above 30 is no duration, but a deprecated form of saturated.
+                                background work. A value above 30 is no duration, and means saturated.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1620,7 +1620,7 @@ spec:
                             queueSeconds:
                               description: |-
                                 QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                                background work. A value above 30 is no duration, but a deprecated form of saturated.
+                                background work. A value above 30 is no duration, and means saturated.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1681,7 +1681,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 is no duration, but a deprecated form of saturated.
+                            background work. A value above 30 is no duration, and means saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -1969,7 +1969,7 @@ spec:
                         queueSeconds:
                           description: |-
                             QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                            background work. A value above 30 is no duration, but a deprecated form of saturated.
+                            background work. A value above 30 is no duration, and means saturated.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -2026,7 +2026,7 @@ spec:
                     queueSeconds:
                       description: |-
                         QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                        background work. A value above 30 is no duration, but a deprecated form of saturated.
+                        background work. A value above 30 is no duration, and means saturated.
                       maximum: 604800
                       minimum: 0
                       type: number
@@ -2154,8 +2154,8 @@ spec:
                 - samples
                 type: object
               recommendations:
-                description: Recommendations are possible fixes, best first. Only
-                  a "Try first" fix comes last.
+                description: Recommendations are possible fixes, best first. Select
+                  a fix by its action, not by its position.
                 items:
                   description: Recommendation is a possible fix.
                   properties:
@@ -2409,7 +2409,7 @@ spec:
                       queueSeconds:
                         description: |-
                           QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                          background work. A value above 30 is no duration, but a deprecated form of saturated.
+                          background work. A value above 30 is no duration, and means saturated.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -2466,7 +2466,7 @@ spec:
                   queueSeconds:
                     description: |-
                       QueueSeconds is how long the slowest 1% of work queued behind the CPU limit. It can include
-                      background work. A value above 30 is no duration, but a deprecated form of saturated.
+                      background work. A value above 30 is no duration, and means saturated.
                     maximum: 604800
                     minimum: 0
                     type: number
