@@ -121,7 +121,6 @@ func TestShowAndPatch(t *testing.T) {
 Impact      No harm was measured, but not every delay is visible. Without measured requests, no latency alert covers this container.
 Problem     Throttled in 19% of CPU periods.
 Note        It keeps to the budget.
-Change      The pods are replaced according to the workload's update strategy.
 Run         kubectl set resources deployment/web -n shop -c app --limits=cpu=1200m
 Measured    web-7d4b9c5f6-x2x4q is throttled in 61.0% of periods
 Since       TIME (16m), rising

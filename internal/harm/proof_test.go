@@ -23,8 +23,8 @@ func TestACappedLoadProvesNothing(t *testing.T) {
 		change := v1alpha1.WorkloadChange{FromCores: 4, LimitCores: c.limit, RecommendedCores: 8, BeforePercentage: new(100.0)}
 		change.Before = v1alpha1.Performance{RequestsPerSecond: new(100.0), CPUUsageCores: new(4.0)}
 		change.After = v1alpha1.Performance{RequestsPerSecond: &c.rate, CPUUsageCores: &c.usage}
-		change.PeakLoad = LoadOf(change.Before)
-		assert.Equal(t, c.want, SawPeakLoad(change), name+", stored without the cap")
+		change.PeakLoad = PeakLoadOf(v1alpha1.Replica{LimitCores: change.FromCores, ThrottlePercentage: change.BeforePercentage, Performance: change.Before})
+		assert.Equal(t, c.want, SawPeakLoad(change), name)
 
 		change.FromCores = 4.1
 		change.BeforePercentage = new(0.0)

@@ -40,9 +40,8 @@ func TestAFindingBeginsWithItsMeasuredFix(t *testing.T) {
 		assert.Contains(t, smallHeap.Insights[0], "Try first: "+measurement, name)
 		assert.Equal(t, sufficientHeap.Insights, smallHeap.Insights[1:], name)
 
-		last := len(smallHeap.Recommendations) - 1
-		assert.Equal(t, "check_heap_size", smallHeap.Recommendations[last].Action, name)
-		assert.Contains(t, smallHeap.Recommendations[last].Reason, measurement, name)
-		assert.Equal(t, sufficientHeap.Recommendations, append([]Recommendation(nil), smallHeap.Recommendations[:last]...), "%s: the others keep their positions", name)
+		assert.Equal(t, "check_heap_size", smallHeap.Recommendations[0].Action, name)
+		assert.Contains(t, smallHeap.Recommendations[0].Reason, measurement, name)
+		assert.Equal(t, sufficientHeap.Recommendations, append([]Recommendation(nil), smallHeap.Recommendations[1:]...), "%s: the others keep their order", name)
 	}
 }

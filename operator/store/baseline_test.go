@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -173,8 +174,14 @@ func TestNewEventsUpdateTheBaselineFiles(t *testing.T) {
 			s.CPU = &event.CPU{ThrottlePercentage: *share}
 		}
 
+		if w.Spec.SignalType == event.TypeContainerRestart { // The same count would be a retry.
+			s.Values = maps.Clone(s.Values)
+			s.Values["restarts"]++
+		}
+
 		again := b.send(s)
-		assert.Equal(t, w.Status.Occurrences+1, again.Status.Occurrences, w.Name)
+		assert.Equal(t, w.Status.FirstSeen, again.Status.FirstSeen, w.Name)
+		assert.True(t, b.now.Equal(again.Status.LastSeen.Time), w.Name)
 		assert.Equal(t, v1alpha1.Active, again.Status.Phase, w.Name)
 	}
 	assert.ElementsMatch(t, before, b.files())

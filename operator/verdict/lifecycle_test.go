@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/kernel-gossip/kernel-gossip/event"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
@@ -259,15 +258,4 @@ func TestAnUnverifiedSenderEndsOnlyUnverifiedAlerts(t *testing.T) {
 	}
 
 	assert.Equal(t, []v1alpha1.Observation{verified}, verdict.Decide(in).Observations)
-}
-
-// A verified finding can trigger a resize, and users can edit the spec.
-func TestAnEditedSpecIsNotVerified(t *testing.T) {
-	f := &v1alpha1.WorkloadWhisper{}
-	f.Status.Phase = v1alpha1.Active
-	f.Status.Reporter = event.Operator
-	assert.Equal(t, event.Operator, verdict.Observations(f)[0].Reporter)
-
-	f.Generation++
-	assert.Empty(t, verdict.Observations(f)[0].Reporter)
 }

@@ -88,7 +88,7 @@ func TestPage(t *testing.T) {
 	} {
 		assert.Contains(t, body, want)
 	}
-	assert.Less(t, strings.Index(body, "<b>web</b>"), strings.Index(body, "<b>needed</b>"), "the worst first")
+	assert.Less(t, strings.Index(body, "<b>needed</b>"), strings.Index(body, "<b>web</b>"), "the most throttled first, as in the list")
 	assert.NotContains(t, body, "old-0")
 	assert.NotContains(t, body, "kubectl patch pod web", "all replicas show the same limit")
 	assert.NotContains(t, body, "%!")
