@@ -243,6 +243,19 @@ func (b *Births) Forget(gone func(image uint64) bool) error {
 
 // Losses returns how many events, processes and counts the probe has lost since it was attached.
 func (b *Births) Losses() (trace.Losses, error) {
+	l, err := b.countedLosses()
+	if err != nil {
+		return l, err
+	}
+
+	l.Processes += misses(b.lineage.Programs[birthProgProcessFork]) + misses(b.lineage.Programs[birthProgProcessExec])
+	l.Events += misses(b.calls.coll.Programs[b.calls.hooks[0]])
+	l.Counts += b.skipped()
+	return l, nil
+}
+
+// countedLosses returns the losses that the programs have counted themselves.
+func (b *Births) countedLosses() (trace.Losses, error) {
 	const ringFull, processesFull, countsFull, unreadable = 0, 1, 2, 3 // enum loss in headers/birth.h
 
 	var l trace.Losses
@@ -254,8 +267,5 @@ func (b *Births) Losses() (trace.Losses, error) {
 		*count = sum
 	}
 
-	l.Processes += misses(b.lineage.Programs[birthProgProcessFork]) + misses(b.lineage.Programs[birthProgProcessExec])
-	l.Events += misses(b.calls.coll.Programs[b.calls.hooks[0]])
-	l.Counts += b.skipped()
 	return l, nil
 }

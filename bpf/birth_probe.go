@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math/bits"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -40,14 +41,29 @@ func birthProbe() definition {
 		next:  birthPlace,
 		lost:  "PodBirthCertificates: the timeline of each pod's start",
 		needs: "one of the tracepoints sched_process_fork, sched_process_exec, sched_process_exit, cgroup_mkdir, cgroup_attach_task, sys_enter and sys_exit (CONFIG_CGROUPS, CONFIG_FTRACE_SYSCALLS)",
-		prepare: func(_ *ebpf.CollectionSpec, s *settings) error {
+		prepare: func(spec *ebpf.CollectionSpec, s *settings) error {
 			if ringMaySleep(s.host.types) {
 				return errRingMaySleep
 			}
+			spec.Maps[birthMapBirths].MaxEntries = ringBytes(ebpf.MustPossibleCPU())
 			return nil
 		},
 		opened: openBirth,
 	}
+}
+
+// ringBytes returns the size of the ring buffer. The rate of events is at most proportional to the number of CPUs.
+func ringBytes(cpus int) uint32 {
+	if cpus <= 4 {
+		return 2 << 20
+	}
+	return 4 << 20
+}
+
+// tallySlots returns how many starting processes can be counted at once. Each takes a page, so the number doubles
+// only if the number of cgroups does.
+func tallySlots(maxGroups int) uint32 {
+	return uint32(min(max(1<<bits.Len(uint(maxGroups)), 256), 4096))
 }
 
 var errRingMaySleep = errors.New("on this real-time kernel (PREEMPT_RT), the ring buffer's lock can sleep in a context that forbids it; use Linux 6.12, 6.6.84, 6.1.115 or later")
@@ -177,9 +193,10 @@ func (b *Births) callsProbe() definition {
 		},
 		next: birthPlace,
 		prepare: func(spec *ebpf.CollectionSpec, s *settings) error {
+			spec.Maps[birthCallsMapBirths].MaxEntries = b.lineage.Maps[birthMapBirths].MaxEntries()
 			b.tallySpec = spec.Maps[birthCallsMapCounts].InnerMap
 			for _, m := range []*ebpf.MapSpec{b.tallySpec, spec.Maps[indexMap], spec.Maps[unusedMap]} {
-				m.MaxEntries = uint32(min(max(2*s.maxGroups, 256), 4096))
+				m.MaxEntries = tallySlots(s.maxGroups)
 			}
 			var how [syscallNumbers]uint8
 			for name, way := range birthCalls() {
@@ -351,7 +368,7 @@ func (b *Births) maps() []MapStats {
 	if err != nil {
 		return nil
 	}
-	l, err := b.Losses()
+	l, err := b.countedLosses() // Tracer.Programs reports the runs that the kernel skipped
 	if err != nil {
 		return nil
 	}

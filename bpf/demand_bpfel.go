@@ -101,7 +101,6 @@ const (
 	demandMapUnused                 = "unused"
 	demandProgSchedStatRuntime      = "sched_stat_runtime"
 	demandVarCgroups                = "cgroups"
-	demandVarCpus                   = "cpus"
 	demandVarIndexesGiven           = "indexes_given"
 	demandVarNoneLeft               = "none_left"
 	demandVarSchedStatRuntimeNumber = "sched_stat_runtime_number"
@@ -171,7 +170,6 @@ type demandMapSpecs struct {
 // It can be passed ebpf.CollectionSpec.Assign.
 type demandVariableSpecs struct {
 	Cgroups                *ebpf.VariableSpec `ebpf:"cgroups"`
-	Cpus                   *ebpf.VariableSpec `ebpf:"cpus"`
 	IndexesGiven           *ebpf.VariableSpec `ebpf:"indexes_given"`
 	NoneLeft               *ebpf.VariableSpec `ebpf:"none_left"`
 	SchedStatRuntimeNumber *ebpf.VariableSpec `ebpf:"sched_stat_runtime_number"`
@@ -224,7 +222,6 @@ func (m *demandMaps) Close() error {
 // It can be passed to loadDemandObjects or ebpf.CollectionSpec.LoadAndAssign.
 type demandVariables struct {
 	Cgroups                *ebpf.Variable `ebpf:"cgroups"`
-	Cpus                   *ebpf.Variable `ebpf:"cpus"`
 	IndexesGiven           *ebpf.Variable `ebpf:"indexes_given"`
 	NoneLeft               *ebpf.Variable `ebpf:"none_left"`
 	SchedStatRuntimeNumber *ebpf.Variable `ebpf:"sched_stat_runtime_number"`

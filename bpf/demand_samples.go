@@ -48,7 +48,7 @@ func (t *Tracer) ThreadSamples() ([]ThreadSample, error) {
 	p.indexes.mu.Lock()
 	defer p.indexes.mu.Unlock()
 
-	memory, _, err := p.indexes.memory(p.coll.Maps[demandMapSampleRings])
+	memory, err := p.indexes.memory(p.coll.Maps[demandMapSampleRings])
 	if err != nil {
 		return nil, fmt.Errorf("reading thread samples: %w", err)
 	}

@@ -17,7 +17,7 @@ const (
 	unusedMap    = syscallsMapUnused  // the free indexes
 	forgottenVar = birthCallsVarForgotten
 	givenVar     = syscallsVarIndexesGiven
-	cpusVar      = syscallsVarCpus
+	cgroupsVar   = syscallsVarCgroups
 )
 
 // sizeIndex sizes the maps for the maximum number of cgroups. Each cgroup needs an index and a slot
@@ -32,11 +32,11 @@ func (p *probe) sizeIndex(spec *ebpf.CollectionSpec, maxGroups int) error {
 	}
 	spec.Maps[p.indexed].MaxEntries = uint32(maxGroups) * parts
 	spec.Maps[p.indexed].Flags |= unix.BPF_F_MMAPABLE
-	if p.paired != "" {
-		spec.Maps[p.paired].MaxEntries = uint32(maxGroups)
-		spec.Maps[p.paired].Flags |= unix.BPF_F_MMAPABLE
+	for _, name := range p.paired {
+		spec.Maps[name].MaxEntries = uint32(maxGroups)
+		spec.Maps[name].Flags |= unix.BPF_F_MMAPABLE
 	}
-	return set(spec, cpusVar, parts)
+	return set(spec, cgroupsVar, uint32(maxGroups))
 }
 
 // set sets a constant of a program before it is loaded.
@@ -70,17 +70,19 @@ func openIndexes(coll *ebpf.Collection) (*indexes, error) {
 	return &indexes{coll: coll, arrays: make(map[*ebpf.Map][]byte)}, nil
 }
 
-// memory returns the mapped memory of an array, and the number of bytes that belong to each index.
-// The caller holds x.mu.
-func (x *indexes) memory(array *ebpf.Map) (all []byte, size int, err error) {
+// capacity returns the number of indexes.
+func (x *indexes) capacity() int { return int(x.coll.Maps[unusedMap].MaxEntries()) }
+
+// memory returns the mapped memory of an array. The caller holds x.mu.
+func (x *indexes) memory(array *ebpf.Map) (all []byte, err error) {
 	if all = x.arrays[array]; all == nil {
 		all, err = unix.Mmap(array.FD(), 0, int(array.MaxEntries())*int(array.ValueSize()), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 		if err != nil {
-			return nil, 0, fmt.Errorf("mapping the memory of an array: %w", err)
+			return nil, fmt.Errorf("mapping the memory of an array: %w", err)
 		}
 		x.arrays[array] = all
 	}
-	return all, len(all) / int(x.coll.Maps[unusedMap].MaxEntries()), nil
+	return all, nil
 }
 
 // unmap unmaps the arrays' memory, so that the kernel can free the arrays once they are closed.
@@ -111,11 +113,14 @@ func (x *indexes) forget(id uint64, arrays ...*ebpf.Map) error {
 		return fmt.Errorf("invalidating cached indexes: %w", err)
 	}
 	for _, values := range arrays {
-		all, size, err := x.memory(values)
+		all, err := x.memory(values)
 		if err != nil {
 			return err
 		}
-		clear(all[int(index)*size:][:size])
+		size := int(values.ValueSize())
+		for at := int(index) * size; at < len(all); at += x.capacity() * size {
+			clear(all[at:][:size])
+		}
 	}
 	if err := coll.Maps[unusedMap].Update(nil, index, ebpf.UpdateAny); err != nil {
 		return fmt.Errorf("freeing an index: %w", err)
@@ -181,14 +186,36 @@ func readIndexed[V any](x *indexes, values *ebpf.Map, visit func(id uint64, part
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	all, size, err := x.memory(values)
+	all, err := x.memory(values)
 	if err != nil {
 		return err
 	}
+
+	size := int(values.ValueSize())
+	bytesPerCPU := x.capacity() * size
+	var gathered []byte
 	for index, id := range ids {
-		visit(id, valuesIn[V](all[int(index)*size:][:size]))
+		first := int(index) * size
+		if len(all) == bytesPerCPU { // a single value needs no copy
+			visit(id, valuesIn[V](all[first:][:size]))
+			continue
+		}
+
+		gathered = gathered[:0]
+		for at := first; at < len(all); at += bytesPerCPU {
+			gathered = appendWords(gathered, all[at:][:size])
+		}
+		visit(id, valuesIn[V](gathered))
 	}
 	return nil
+}
+
+// appendWords copies whole 64-bit words, so that it can't see half of a counter's update.
+func appendWords(to, from []byte) []byte {
+	for _, word := range valuesIn[uint64](from) {
+		to = enc.NativeEndian.AppendUint64(to, word)
+	}
+	return to
 }
 
 // readArray calls visit with all values of an array. They are valid only during the call.
@@ -196,7 +223,7 @@ func readArray[V any](x *indexes, array *ebpf.Map, visit func([]V)) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 
-	all, _, err := x.memory(array)
+	all, err := x.memory(array)
 	if err != nil {
 		return err
 	}

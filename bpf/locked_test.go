@@ -42,7 +42,15 @@ func TestNothingBlocksWhileTheRunQueueIsLocked(t *testing.T) {
 				continue
 			}
 			found[program.AttachTo] = true
+			var firstArgument string
 			for _, i := range program.Instructions {
+				if i.Dst == asm.R1 && !i.OpCode.Class().IsJump() && !i.OpCode.Class().IsStore() {
+					firstArgument = i.Reference()
+				}
+				if i.IsBuiltinCall() && asm.BuiltinFunc(i.Constant) == asm.FnMapUpdateElem {
+					assert.Contains(t, spec.Maps, firstArgument, "%s: %s updates an unknown map", d.name, name)
+					assert.NotContains(t, d.onDemand, firstArgument, "%s: %s would allocate", d.name, name)
+				}
 				if i.IsBuiltinCall() {
 					assert.Contains(t, helpers, asm.BuiltinFunc(i.Constant), "%s: %s", d.name, name)
 				}

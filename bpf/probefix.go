@@ -6,6 +6,30 @@ import "strings"
 const FixForEveryCall = "Use a kernel that allows fentry or kprobes, and list only system calls that the kernel has in --syscalls.names. " +
 	"Otherwise, avoid the cost with --no-collector.syscalls and --no-collector.security."
 
+// FixForFullMap returns the fix for a probe that has lost updates to a full map. It also returns the probe's fullest
+// map, because the maps of a probe share one count of losses.
+func FixForFullMap(probe Probe, all []MapStats) (fullest MapStats, fix string) {
+	for _, m := range all {
+		if m.Probe == probe && !m.Ring && m.Entries*fullest.Capacity >= fullest.Entries*m.Capacity {
+			fullest = m
+		}
+	}
+	isFull := 10*fullest.Entries >= 9*fullest.Capacity
+
+	switch {
+	case isFull && fullest.Map == requestsMapConns:
+		return fullest, "Raise --requests.max-connections."
+	case !isFull && (probe == ProbeRequests || probe == ProbeNetwork):
+		return fullest, "If the loss continues, raise --requests.max-connections and --bpf.max-cgroups."
+	case !isFull:
+		return fullest, "If the loss continues, raise --bpf.max-cgroups."
+	case fullest.Map == birthMapProcesses:
+		return fullest, "Start fewer pods at once."
+	}
+
+	return fullest, "Raise --bpf.max-cgroups."
+}
+
 // FixForFailure returns the fix for a probe that is not attached for the given reason.
 func FixForFailure(reason string) string {
 	switch {

@@ -28,12 +28,12 @@
 #include "headers/turns.h"
 #include "headers/wait.h"
 
-/* This structure fills two cache lines, and most waits touch only the first line. User space
- * accumulates the 32-bit buckets before they overflow. */
+/* A cgroup's waits on one CPU. A large node has 100,000 of these, so a bucket holds only the lowest
+ * byte of its count. */
 struct waits {
 	u64 sum;
 	u64 throttled;
-	u32 buckets[BUCKETS];
+	u8 buckets[BUCKETS];
 };
 
 struct {
@@ -42,6 +42,36 @@ struct {
 	__type(key, u32);
 	__type(value, struct waits);
 } waits SEC(".maps");
+
+/* The rest of a cgroup's counts. All CPUs share them, but write only once in 256 waits. */
+struct carries {
+	u64 buckets[BUCKETS];
+};
+
+struct {
+	__uint(type, BPF_MAP_TYPE_ARRAY);
+	__uint(max_entries, 4096);
+	__type(key, u32);
+	__type(value, struct carries);
+} carries SEC(".maps");
+
+/* The function is global, so that the verifier checks it once, not for each bucket. */
+__noinline int carry(u32 index, u64 bucket)
+{
+	struct carries *c = bpf_map_lookup_elem(&carries, &index);
+
+	if (c && bucket < BUCKETS)
+		add(&c->buckets[bucket], 256);
+	return 0;
+}
+
+static __always_inline void count_wait(struct waits *w, u32 index, u64 wait)
+{
+	u64 bucket = bucket_of(wait);
+
+	if (!++w->buckets[bucket])
+		carry(index, bucket);
+}
 
 /* The state of a thread. */
 struct thread {
@@ -212,7 +242,7 @@ static __always_inline int arrives(struct task_struct *task, bool storage, struc
 	/* Skip waits that began before the probe was attached, and threads that never left the run queue. */
 	if ((!first || queued >= cpu->since) && (queued || wait)) {
 		throttled = throttled_part(task->se.cfs_rq, &thread->began, wait, here);
-		w->buckets[bucket_of(wait)]++;
+		count_wait(w, index, wait);
 		w->sum += wait;
 		w->throttled += throttled;
 		if (wait - throttled > LONG_WAIT)

@@ -33,7 +33,7 @@ func runqueueProbe() definition {
 		},
 		passing: true,
 		indexed: runqueueMapWaits,
-		paired:  runqueueMapReasons,
+		paired:  []string{runqueueMapReasons, runqueueMapCarries},
 		lost:    "run queue wait time, CPU contention and its sources, and throttling while the CPU was idle",
 		needs:   "the tracepoints sched_switch, sched_wakeup and sched_migrate_task, or CONFIG_SCHED_INFO",
 		opened: func(p *probe, _ *settings) error {
@@ -175,8 +175,8 @@ func (w *RunqueueWait) Count() uint64 {
 
 // RunqueueWait returns the waits that ended since the probe was attached. Their sums equal the
 // second field of /proc/PID/schedstat, summed over a cgroup's threads, without any sleep that the
-// kernel has counted there. For the accuracy of the throttled part, see runqueue.bpf.c. The BPF
-// counters have 32 bits, so call RunqueueWait at least once per 2^32 waits of a cgroup.
+// kernel has counted there. For the accuracy of the throttled part, see runqueue.bpf.c. If a CPU's
+// counter wraps during the call, its bucket is too low by 256 in that one result.
 func (t *Tracer) RunqueueWait() (map[uint64]RunqueueWait, error) {
 	p, err := t.attached(ProbeRunqueue)
 	if err != nil {
@@ -185,20 +185,34 @@ func (t *Tracer) RunqueueWait() (map[uint64]RunqueueWait, error) {
 	r := p.companion.(*runqueue)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return readGroups(t, ProbeRunqueue, runqueueMapWaits, func(id uint64, cpus []runqueueWaits) (w RunqueueWait) {
-		var buckets [HistogramBuckets]uint32
+
+	// The carries are read first, so that no wait is counted twice.
+	all, err := readGroups(t, ProbeRunqueue, runqueueMapCarries, func(_ uint64, v []runqueueCarries) (w RunqueueWait) {
+		w.Buckets = v[0].Buckets
+		return w
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	err = readIndexed(p.indexes, p.coll.Maps[runqueueMapWaits], func(id uint64, cpus []runqueueWaits) {
+		w := all[id]
 		for _, cpu := range cpus {
 			for i, n := range cpu.Buckets {
-				buckets[i] += n
+				w.Buckets[i] += uint64(n)
 			}
 			w.Sum += time.Duration(cpu.Sum)
 			w.Throttled += time.Duration(cpu.Throttled)
 		}
-		copy(w.Buckets[:], p.totals.add(id, buckets[:]))
 		w.Throttled = min(w.Throttled, w.Sum) // the CPUs are not read at the same instant
 		r.waited[id] = w.Sum - w.Throttled
-		return w
+		all[id] = w
 	})
+	if err != nil {
+		return nil, fmt.Errorf("reading the waits for a CPU: %w", err)
+	}
+
+	return all, nil
 }
 
 // ThrottledIdle returns how long each cgroup was throttled by its own limit while the CPU was idle.

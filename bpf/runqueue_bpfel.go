@@ -13,6 +13,11 @@ import (
 	"github.com/cilium/ebpf"
 )
 
+type runqueueCarries struct {
+	_       structs.HostLayout
+	Buckets [28]uint64
+}
+
 type runqueueCpu struct {
 	_         structs.HostLayout
 	Forgotten uint32
@@ -95,7 +100,8 @@ type runqueueWaits struct {
 	_         structs.HostLayout
 	Sum       uint64
 	Throttled uint64
-	Buckets   [28]uint32
+	Buckets   [28]uint8
+	_         [4]byte
 }
 
 // Names of all BPF objects in the ELF.
@@ -106,6 +112,7 @@ const (
 	runqueueMapAfterSchedSwitchByPid       = "after_sched_switch_by_pid"
 	runqueueMapAfterSchedWakeup            = "after_sched_wakeup"
 	runqueueMapAfterSchedWakeupByPid       = "after_sched_wakeup_by_pid"
+	runqueueMapCarries                     = "carries"
 	runqueueMapCpuStates                   = "cpu_states"
 	runqueueMapIndexes                     = "indexes"
 	runqueueMapLost                        = "lost"
@@ -126,7 +133,7 @@ const (
 	runqueueProgSchedWakeupByPid           = "sched_wakeup_by_pid"
 	runqueueProgSchedWakeupNew             = "sched_wakeup_new"
 	runqueueProgSchedWakeupNewByPid        = "sched_wakeup_new_by_pid"
-	runqueueVarCpus                        = "cpus"
+	runqueueVarCgroups                     = "cgroups"
 	runqueueVarEpoch                       = "epoch"
 	runqueueVarIndexesGiven                = "indexes_given"
 	runqueueVarNoneLeft                    = "none_left"
@@ -207,6 +214,7 @@ type runqueueMapSpecs struct {
 	AfterSchedSwitchByPid *ebpf.MapSpec `ebpf:"after_sched_switch_by_pid"`
 	AfterSchedWakeup      *ebpf.MapSpec `ebpf:"after_sched_wakeup"`
 	AfterSchedWakeupByPid *ebpf.MapSpec `ebpf:"after_sched_wakeup_by_pid"`
+	Carries               *ebpf.MapSpec `ebpf:"carries"`
 	CpuStates             *ebpf.MapSpec `ebpf:"cpu_states"`
 	Indexes               *ebpf.MapSpec `ebpf:"indexes"`
 	Lost                  *ebpf.MapSpec `ebpf:"lost"`
@@ -223,7 +231,7 @@ type runqueueMapSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type runqueueVariableSpecs struct {
-	Cpus                        *ebpf.VariableSpec `ebpf:"cpus"`
+	Cgroups                     *ebpf.VariableSpec `ebpf:"cgroups"`
 	Epoch                       *ebpf.VariableSpec `ebpf:"epoch"`
 	IndexesGiven                *ebpf.VariableSpec `ebpf:"indexes_given"`
 	NoneLeft                    *ebpf.VariableSpec `ebpf:"none_left"`
@@ -266,6 +274,7 @@ type runqueueMaps struct {
 	AfterSchedSwitchByPid *ebpf.Map `ebpf:"after_sched_switch_by_pid"`
 	AfterSchedWakeup      *ebpf.Map `ebpf:"after_sched_wakeup"`
 	AfterSchedWakeupByPid *ebpf.Map `ebpf:"after_sched_wakeup_by_pid"`
+	Carries               *ebpf.Map `ebpf:"carries"`
 	CpuStates             *ebpf.Map `ebpf:"cpu_states"`
 	Indexes               *ebpf.Map `ebpf:"indexes"`
 	Lost                  *ebpf.Map `ebpf:"lost"`
@@ -284,6 +293,7 @@ func (m *runqueueMaps) Close() error {
 		m.AfterSchedSwitchByPid,
 		m.AfterSchedWakeup,
 		m.AfterSchedWakeupByPid,
+		m.Carries,
 		m.CpuStates,
 		m.Indexes,
 		m.Lost,
@@ -301,7 +311,7 @@ func (m *runqueueMaps) Close() error {
 //
 // It can be passed to loadRunqueueObjects or ebpf.CollectionSpec.LoadAndAssign.
 type runqueueVariables struct {
-	Cpus                        *ebpf.Variable `ebpf:"cpus"`
+	Cgroups                     *ebpf.Variable `ebpf:"cgroups"`
 	Epoch                       *ebpf.Variable `ebpf:"epoch"`
 	IndexesGiven                *ebpf.Variable `ebpf:"indexes_given"`
 	NoneLeft                    *ebpf.Variable `ebpf:"none_left"`

@@ -1,6 +1,7 @@
 package bpf
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"testing"
@@ -23,6 +24,36 @@ func TestTaskStorageIsUsedOnlyWhereItIsSafe(t *testing.T) {
 		want = "tp_btf+thread_hash"
 	}
 	assert.Equal(t, want, tracer.Status()[0].Mode)
+}
+
+// A CPU's counter holds only 255 waits, so the count depends on the carries.
+func TestEveryWaitIsCounted(t *testing.T) {
+	tracer := attachAll(t, Config{}, ProbeRunqueue)
+	g := newGroup(t)
+	p := g.start(t)
+	timeslices := func() (sum float64) {
+		for _, file := range must(filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", p.pid))) {
+			var ran, waited, times float64
+			_, err := fmt.Sscan(string(must(os.ReadFile(file))), &ran, &waited, &times)
+			require.NoError(t, err)
+			sum += times
+		}
+		return sum
+	}
+	counted := func() float64 { return float64(new(reading(t, tracer.RunqueueWait)[g.id]).Count()) }
+
+	p.do(t, "call 1")
+	kernelBefore, before := timeslices(), counted()
+	for timeslices()-kernelBefore < 4000 {
+		for range 200 {
+			p.do(t, "call 1")
+		}
+	}
+	assert.InEpsilon(t, timeslices()-kernelBefore, counted()-before, 0.03)
+
+	tracer.Forget(g.id)
+	p.do(t, "call 1")
+	assert.Less(t, counted(), 256.0, "a freed index begins without carries")
 }
 
 func TestMapOfThreadsHasRoomForAllThatTheKernelAllows(t *testing.T) {

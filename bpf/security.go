@@ -18,9 +18,10 @@ const ProbeSecurity Probe = "security"
 
 func securityProbe() definition {
 	return definition{
-		name: ProbeSecurity,
-		load: loadSecurity,
-		ways: securityVariants,
+		onDemand: []string{securityMapRuntimes, securityMapEvidences},
+		name:     ProbeSecurity,
+		load:     loadSecurity,
+		ways:     securityVariants,
 		single: &singleCalls{
 			fentry: securityProgSysEnterFentry, kprobe: securityProgSysEnterKprobe, entries: watchedEntries,
 			others: []string{securityProgSchedProcessFreeRaw, securityProgTaskNewtaskRaw, securityProgCgroupAttachTaskRaw, securityProgSchedProcessExecRaw},

@@ -16,9 +16,18 @@ import (
 
 // The bounds of the maps' memory, as docs/development/benchmarks.md states them.
 const (
-	fixedMiB  = 33.5
-	perCPUMiB = 0.5
+	fixedMiB  = 26
+	perCPUMiB = 0.33
 )
+
+// productionConfig counts as many system calls as the exporter's default profile.
+func productionConfig() Config {
+	return Config{
+		Log:            slog.New(slog.DiscardHandler),
+		SyscallNames:   strings.Fields("clone clone3 fork vfork execve execveat unshare setns mount pivot_root"),
+		SingleSyscalls: true,
+	}
+}
 
 // The probes must not take much more memory on machines with many CPUs. To test with 16 CPUs, run:
 // make kernels KERNELS=newest CPUS=16 RUN=TestMemoryOfAllProbes
@@ -48,7 +57,7 @@ func TestMemoryOfAllProbes(t *testing.T) {
 	g.write(t, "cgroup.procs", pid)
 	t.Cleanup(func() { root.write(t, "cgroup.procs", pid) })
 	before, _ := kernels()
-	tracer := Open(t.Context(), Config{Log: slog.New(slog.DiscardHandler)})
+	tracer := Open(t.Context(), productionConfig())
 	defer func() { assert.NoError(t, tracer.Close()) }()
 	cpus, err := ebpf.PossibleCPU()
 	require.NoError(t, err)

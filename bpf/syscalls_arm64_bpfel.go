@@ -58,7 +58,7 @@ const (
 	syscallsProgSysEnterFentry      = "sys_enter_fentry"
 	syscallsProgSysEnterKprobe      = "sys_enter_kprobe"
 	syscallsProgSysEnterRaw         = "sys_enter_raw"
-	syscallsVarCpus                 = "cpus"
+	syscallsVarCgroups              = "cgroups"
 	syscallsVarIndexesGiven         = "indexes_given"
 	syscallsVarNoneLeft             = "none_left"
 	syscallsVarSlots                = "slots"
@@ -133,7 +133,7 @@ type syscallsMapSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type syscallsVariableSpecs struct {
-	Cpus                 *ebpf.VariableSpec `ebpf:"cpus"`
+	Cgroups              *ebpf.VariableSpec `ebpf:"cgroups"`
 	IndexesGiven         *ebpf.VariableSpec `ebpf:"indexes_given"`
 	NoneLeft             *ebpf.VariableSpec `ebpf:"none_left"`
 	Slots                *ebpf.VariableSpec `ebpf:"slots"`
@@ -186,7 +186,7 @@ func (m *syscallsMaps) Close() error {
 //
 // It can be passed to loadSyscallsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type syscallsVariables struct {
-	Cpus                 *ebpf.Variable `ebpf:"cpus"`
+	Cgroups              *ebpf.Variable `ebpf:"cgroups"`
 	IndexesGiven         *ebpf.Variable `ebpf:"indexes_given"`
 	NoneLeft             *ebpf.Variable `ebpf:"none_left"`
 	Slots                *ebpf.Variable `ebpf:"slots"`

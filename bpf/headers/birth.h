@@ -53,12 +53,12 @@ struct {
 	__type(value, struct mark);
 } marks SEC(".maps");
 
-#define RING (1 << 22) /* bytes */
+#define WAKE_ABOVE (1 << 19) /* bytes; a quarter of the smallest ring */
 
 /* Events are sent through a ring buffer, in the order in which they occur. */
 struct {
 	__uint(type, BPF_MAP_TYPE_RINGBUF);
-	__uint(max_entries, RING);
+	__uint(max_entries, 1 << 22); /* user space sets the size */
 } births SEC(".maps");
 
 /* The number of lost events, by reason. Births.Losses in birth.go relies on this order. */
@@ -101,9 +101,9 @@ struct head {
 
 enum { AVAILABLE = 0, NO_WAKEUP = 1, FORCE_WAKEUP = 2 }; /* BPF_RB_… */
 
-/* Submits an event without waking the reader, unless the ring is more than a quarter full. A pod start
+/* Submits an event without waking the reader, unless many events are waiting. A pod start
  * has hundreds of events, and a wake-up costs more than the rest of the program. */
-#define LATER(e) bpf_ringbuf_submit(e, bpf_ringbuf_query(&births, AVAILABLE) > RING / 4 ? FORCE_WAKEUP : NO_WAKEUP)
+#define LATER(e) bpf_ringbuf_submit(e, bpf_ringbuf_query(&births, AVAILABLE) > WAKE_ABOVE ? FORCE_WAKEUP : NO_WAKEUP)
 
 static __always_inline struct mark *mark_of(u32 tgid)
 {

@@ -35,8 +35,8 @@ struct near {
 
 #include "run.h"
 
-/* The number of possible CPUs, set by user space. */
-const volatile u32 cpus = 1;
+/* The number of cgroups that can have an index. It is set before loading. */
+const volatile u32 cgroups = 0;
 
 static RARELY u32 find_group(u64 id, u32 forgotten)
 {
@@ -76,11 +76,12 @@ static RARELY u32 find_group(u64 id, u32 forgotten)
 	})
 
 /* Returns this CPU's element for an index. The array must have one element for each pair of CPU and
- * index. A per-CPU array is not used, because its lookup would touch another page. The result is
- * NULL for a cgroup that is not counted. */
+ * index. Each CPU's elements are contiguous, so they need no padding to keep CPUs off each other's
+ * cache lines. A per-CPU array is not used, because its lookup would touch another page. The result
+ * is NULL for a cgroup that is not counted. */
 static __always_inline void *part(void *array, u32 index)
 {
-	u32 key = index * cpus + bpf_get_smp_processor_id();
+	u32 key = bpf_get_smp_processor_id() * cgroups + index;
 
 	return index < NOT_COUNTED ? bpf_map_lookup_elem(array, &key) : 0;
 }
