@@ -113,6 +113,9 @@ func TestMapsThatAreFull(t *testing.T) {
 		}
 	}
 	assert.Equal(t, http.StatusOK, get(t, e.url+"/-/ready").status)
+
+	e.stop()
+	assert.Equal(t, 1, strings.Count(e.log.String(), `not fully measured" probe=syscalls`), e.log.String())
 }
 
 // Removing a cgroup while the exporter reads it causes no error and does not affect other cgroups.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -34,6 +35,10 @@ const (
 	fallbackEvery = 5 * time.Second
 	// grace is how long a removed group stays listed.
 	grace = time.Minute
+	// maxRemoved limits the removed cgroups in their grace period, for which the exporter needs up to 5 KiB each.
+	maxRemoved = 4096
+	// minGrace leaves time to read a removed group's last events, even if more than maxRemoved end at once.
+	minGrace = 10 * time.Second
 )
 
 type event struct {
@@ -564,9 +569,16 @@ func (t *Tree) removeSubtree(n *node) {
 	}
 }
 
-// dropExpired drops tombstones and removed IDs after the grace period.
+// dropExpired drops tombstones and removed IDs after the grace period, or earlier if they are too many.
 func (t *Tree) dropExpired(now time.Time) {
-	t.forgetRemoved(func(_ ID, gone time.Time) bool { return now.Sub(gone) >= grace })
+	maxAge := grace
+	if len(t.removed) > maxRemoved {
+		times := slices.SortedFunc(maps.Values(t.removed), time.Time.Compare)
+		newestExcess := times[len(times)-maxRemoved-1]
+		maxAge = max(minGrace, min(grace, now.Sub(newestExcess)))
+	}
+
+	t.forgetRemoved(func(_ ID, gone time.Time) bool { return now.Sub(gone) >= maxAge })
 }
 
 // forgetRemoved drops the ID and the tombstone of each removed cgroup for which the given function

@@ -295,3 +295,20 @@ func TestATreeIsIsolatedIfItShowsOnlyTheOwnContainer(t *testing.T) {
 		assert.Equal(t, c.want, tree.Stats().Isolated, name)
 	}
 }
+
+func TestTombstonesAreBounded(t *testing.T) {
+	began := time.Now()
+	tree := &Tree{removed: map[ID]time.Time{}}
+	for id := range ID(2 * maxRemoved) {
+		gone := began.Add(time.Duration(id))
+		tree.removed[id] = gone
+		tree.groups = append(tree.groups, Group{ID: id, Gone: gone})
+	}
+
+	tree.dropExpired(began.Add(time.Second))
+	assert.Len(t, tree.Groups(), 2*maxRemoved, "their last events are still unread")
+
+	tree.dropExpired(began.Add(minGrace + time.Second))
+	require.Len(t, tree.Groups(), maxRemoved)
+	assert.Equal(t, ID(maxRemoved), tree.Groups()[0].ID)
+}

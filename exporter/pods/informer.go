@@ -5,10 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+	"unsafe"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -27,8 +28,12 @@ const (
 	// the API server. This delay is needed because the cgroup outlives the API object, so the
 	// cgroup's last sample arrives later.
 	keepDeleted = 5 * time.Minute
+	// maxDeletedBytes limits the deleted entries. It is enough for about 500 pods.
+	maxDeletedBytes = 1 << 20
+	// keepDeletedAtLeast outlasts the naming of a short-lived container and the report of its pod's start.
+	keepDeletedAtLeast = 30 * time.Second
 	// sweepEvery is the interval between removals of expired entries.
-	sweepEvery = time.Minute
+	sweepEvery = 10 * time.Second
 	// errorLogInterval is the minimum interval between logs of the same watch error.
 	errorLogInterval = 5 * time.Minute
 )
@@ -223,11 +228,41 @@ func (i *Informer) markDeleted(uid string) {
 	}
 }
 
+// dropExpired removes the deleted entries that are too old, or that exceed maxDeletedBytes.
 func (i *Informer) dropExpired() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	cutoff := time.Now().Add(-keepDeleted)
-	maps.DeleteFunc(i.entries, func(_ string, e entry) bool { return !e.deletedAt.IsZero() && e.deletedAt.Before(cutoff) })
+
+	var deleted []string
+	for key, e := range i.entries {
+		if !e.deletedAt.IsZero() {
+			deleted = append(deleted, key)
+		}
+	}
+	slices.SortFunc(deleted, func(a, b string) int { return i.entries[b].deletedAt.Compare(i.entries[a].deletedAt) })
+
+	bytes := 0
+	for _, key := range deleted {
+		e := i.entries[key]
+		age := time.Since(e.deletedAt)
+		bytes += e.size()
+		if age > keepDeleted || (bytes > maxDeletedBytes && age > keepDeletedAtLeast) {
+			delete(i.entries, key)
+		}
+	}
+}
+
+// size estimates the bytes of an entry. The labels count only for the pod, because its containers share them.
+func (e *entry) size() int {
+	const namesBytes, bytesPerLabel = 384, 64
+
+	size := int(unsafe.Sizeof(*e)) + namesBytes
+	if e.ContainerID == "" {
+		for key, value := range e.Labels {
+			size += bytesPerLabel + len(key) + len(value)
+		}
+	}
+	return size
 }
 
 // logWatchError logs a watch failure with its fix. If the same kind of failure repeats, it is logged once per

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"bytes"
 	"encoding/binary"
 	"iter"
 	"math"
@@ -30,7 +31,43 @@ const (
 type block struct {
 	begin, end time.Time
 	data       []byte
-	names      []sampler.Neighbour // the neighbors that the block's steps refer to
+	names      []byte // the neighbors that the block's steps refer to; see offsetOf
+}
+
+func (b *block) size() int { return blockOverheadBytes + len(b.data) + len(b.names) }
+
+func (b *block) dropSpareCapacity() {
+	b.data = slices.Clone(b.data)
+	b.names = slices.Clone(b.names)
+}
+
+// offsetOf returns the position of a neighbor in b.names, and adds the neighbor if necessary. A block has its own
+// copy, so that the names of ended containers count toward its size.
+func (b *block) offsetOf(n sampler.Neighbour) int {
+	encoded := make([]byte, 0, 256)
+	for _, part := range [...]string{n.Namespace, n.Pod, n.Container} {
+		encoded = binary.AppendUvarint(encoded, uint64(len(part)))
+		encoded = append(encoded, part...)
+	}
+
+	offset := bytes.Index(b.names, encoded)
+	if offset < 0 {
+		offset = len(b.names)
+		b.names = append(b.names, encoded...)
+	}
+	return offset
+}
+
+// neighborAt is the inverse of offsetOf.
+func (b *block) neighborAt(offset uint64) sampler.Neighbour {
+	rest := b.names[offset:]
+	next := func() string {
+		length, n := binary.Uvarint(rest)
+		part := rest[n:][:length]
+		rest = rest[n+len(part):]
+		return string(part)
+	}
+	return sampler.Neighbour{Namespace: next(), Pod: next(), Container: next()}
 }
 
 // mark is a position in a block.
@@ -98,12 +135,7 @@ func (b *block) appendStep(s *step) {
 	data = appendRequests(data, s.requests)
 	data = append(data, byte(len(s.neighborWaits)))
 	for _, n := range s.neighborWaits {
-		i := slices.Index(b.names, n.Neighbour)
-		if i < 0 {
-			i = len(b.names)
-			b.names = append(b.names, n.Neighbour)
-		}
-		data = binary.AppendUvarint(data, uint64(i))
+		data = binary.AppendUvarint(data, uint64(b.offsetOf(n.Neighbour)))
 		data = binary.AppendUvarint(data, uint64(n.Time.Microseconds()))
 	}
 
@@ -142,7 +174,7 @@ func (b *block) decodeSteps() iter.Seq[step] {
 
 			s.requests = decodeRequests(next)
 			for range next() { // the number of neighbors
-				neighbor := b.names[next()]
+				neighbor := b.neighborAt(next())
 				s.neighborWaits = append(s.neighborWaits, sampler.Culprit{Neighbour: neighbor, Time: nextDuration()})
 			}
 

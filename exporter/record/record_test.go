@@ -206,7 +206,7 @@ func TestStepsAreBounded(t *testing.T) {
 	r := New("")
 	for s := 0; s < 1900; s += 10 { // sample every 10 s; the test treats the time in between as covered
 		snap := &sampler.Snapshot{At: began().Add(time.Duration(s) * time.Second), Since: began()}
-		for id := range 1000 {
+		for id := range 1400 {
 			snap.Containers = append(snap.Containers, limited(cgroup.ID(id+1), s*s*(id+1)))
 		}
 		r.covered = []event.Span{{Start: began(), End: snap.At.Add(-time.Second)}}

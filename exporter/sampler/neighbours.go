@@ -94,9 +94,11 @@ const (
 
 // neighbours holds the time that a container waited for each neighbor.
 type neighbours struct {
-	all      map[Neighbour]*neighbour
+	all      []neighbour   // begins with the catch-all entries, which are always listed
 	rankedAt time.Duration // when the culprits were last chosen
 }
+
+const otherIndex, catchAlls = 0, 2
 
 type neighbour struct {
 	who    Neighbour
@@ -108,27 +110,26 @@ type neighbour struct {
 // addWait records that a neighbor made the container wait for the duration d. If the neighbor is not
 // listed by name, the time is added to OtherNeighbour, so that no total ever decreases.
 func (n *neighbours) addWait(who Neighbour, d time.Duration) {
-	// The two catch-all entries are always listed.
 	if n.all == nil {
-		n.all = map[Neighbour]*neighbour{
-			{Container: OtherNeighbour}: {listed: true},
-			{Container: NodeNeighbour}:  {listed: true},
+		n.all = []neighbour{
+			otherIndex: {who: Neighbour{Container: OtherNeighbour}, listed: true},
+			{who: Neighbour{Container: NodeNeighbour}, listed: true},
 		}
 	}
 
-	entry := n.all[who]
-	if entry == nil && len(n.all) < maxCandidates {
-		entry = &neighbour{who: who}
-		n.all[who] = entry
+	i := slices.IndexFunc(n.all, func(entry neighbour) bool { return entry.who == who })
+	if i < 0 && len(n.all) < maxCandidates {
+		i = len(n.all)
+		n.all = append(n.all, neighbour{who: who})
 	}
-	if entry != nil {
-		entry.recent += d
+	if i >= 0 {
+		n.all[i].recent += d
 	}
-	if entry == nil || !entry.listed {
-		entry = n.all[Neighbour{Container: OtherNeighbour}]
+	if i < 0 || !n.all[i].listed {
+		i = otherIndex
 	}
 
-	entry.total += d
+	n.all[i].total += d
 }
 
 // chooseCulprits chooses which neighbors are listed by name. It ranks them by their recent run time, which
@@ -140,22 +141,18 @@ func (n *neighbours) chooseCulprits(now time.Duration) {
 	}
 	n.rankedAt = now
 
-	candidates := make([]*neighbour, 0, maxCandidates)
-	for who, entry := range n.all {
-		if who.Container == OtherNeighbour || who.Container == NodeNeighbour {
-			continue
-		}
-
-		entry.recent = time.Duration(float64(entry.recent) * fade)
-		if entry.recent < time.Millisecond {
-			delete(n.all, who)
-			continue
-		}
-
-		candidates = append(candidates, entry)
+	if n.all == nil {
+		return
 	}
 
-	slices.SortFunc(candidates, func(a, b *neighbour) int {
+	candidates := n.all[catchAlls:]
+	for i := range candidates {
+		candidates[i].recent = time.Duration(float64(candidates[i].recent) * fade)
+	}
+	candidates = slices.DeleteFunc(candidates, func(entry neighbour) bool { return entry.recent < time.Millisecond })
+	n.all = n.all[:catchAlls+len(candidates)]
+
+	slices.SortFunc(candidates, func(a, b neighbour) int {
 		return cmp.Or(
 			cmp.Compare(b.recent, a.recent),
 			strings.Compare(a.who.Pod, b.who.Pod),
@@ -163,7 +160,8 @@ func (n *neighbours) chooseCulprits(now time.Duration) {
 		)
 	})
 
-	for i, entry := range candidates {
+	for i := range candidates {
+		entry := &candidates[i]
 		isCulprit := i < maxCulprits
 		if entry.listed != isCulprit {
 			entry.listed = isCulprit
@@ -175,9 +173,9 @@ func (n *neighbours) chooseCulprits(now time.Duration) {
 // listCulprits returns the neighbors that are listed by name, longest wait first.
 func (n *neighbours) listCulprits() []Culprit {
 	var out []Culprit
-	for who, entry := range n.all {
+	for _, entry := range n.all {
 		if entry.listed && entry.total > 0 {
-			out = append(out, Culprit{who, entry.total})
+			out = append(out, Culprit{entry.who, entry.total})
 		}
 	}
 

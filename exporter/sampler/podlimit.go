@@ -38,6 +38,7 @@ func (s *Sampler) linkPods(groups []cgroup.Group) []*state {
 	for _, st := range order {
 		if g := st.out.Group; g.Kind == cgroup.KindContainer {
 			st.pod = s.podStates[g.PodUID]
+			st.out.PodEnded = st.ended && st.pod == nil && g.PodUID != ""
 			if st.pod != nil && g.Gone.IsZero() {
 				st.pod.members = append(st.pod.members, st)
 			}

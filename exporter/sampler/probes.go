@@ -109,6 +109,7 @@ func (s *Sampler) readProbes() (unowned int) {
 	s.readSignals()
 	if periods, err := s.Tracer.Demand(); s.checkProbeRead(readerOf(bpf.ProbeDemand), err) {
 		s.demandReadAt = s.Clock.Now()
+		s.releaseStrayLimits(periods)
 		s.readPeriods(periods)
 		s.readThreadSamples()
 	}

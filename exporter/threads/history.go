@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unsafe"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -63,6 +64,25 @@ func (h *History) SetProbes(probes []pods.ExecProbe) {
 	h.probes = probes
 }
 
+// Shrink frees what only further samples need, and returns the remaining size in bytes. h may be nil.
+func (h *History) Shrink() int {
+	if h == nil {
+		return 0
+	}
+
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.currentTallies = nil
+	h.seenThreads = nil
+
+	const pointerAndName = 8 + 16
+	size := int(unsafe.Sizeof(*h)) + cap(h.steps)*int(unsafe.Sizeof(step{}))
+	for _, s := range h.steps {
+		size += len(s.tallies) * (int(unsafe.Sizeof(tally{})) + pointerAndName)
+	}
+	return size
+}
+
 // addSample adds a sample to the step that contains the given time. It returns the tally of the sample's
 // source, which the caller passes to countThrottled if the period turns out to be throttled.
 func (h *History) addSample(s *bpf.ThreadSample, at time.Time) *tally {
@@ -73,6 +93,9 @@ func (h *History) addSample(s *bpf.ThreadSample, at time.Time) *tally {
 	if len(h.steps) == 0 || !h.steps[len(h.steps)-1].start.Equal(start) {
 		h.dropOldSteps(start)
 		h.steps = append(h.steps, step{start: start})
+		h.currentTallies = nil
+	}
+	if h.currentTallies == nil {
 		h.currentTallies = map[source]*tally{}
 		h.seenThreads = map[thread]bool{}
 	}

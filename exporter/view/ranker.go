@@ -29,6 +29,10 @@ func (r *Ranker) Observe(snap *sampler.Snapshot) {
 	}
 	for i := range snap.Containers {
 		c := &snap.Containers[i]
+		if c.PodEnded {
+			continue
+		}
+
 		h := r.history[c.Key()]
 		if h == nil {
 			h = &counterHistory{}
@@ -37,7 +41,11 @@ func (r *Ranker) Observe(snap *sampler.Snapshot) {
 		h.add(c, snap.At)
 	}
 
-	maps.DeleteFunc(r.history, func(_ reported.Key, h *counterHistory) bool { return snap.At.Sub(h.latest.at) > eventHold })
+	// Only an OOM kill is carried over to a container's next run.
+	maps.DeleteFunc(r.history, func(_ reported.Key, h *counterHistory) bool {
+		isAbsent := snap.At.Sub(h.latest.at) > baselineInterval
+		return isAbsent && snap.At.Sub(h.oomKilledAt) > eventHold
+	})
 }
 
 // Impact returns the worst impact on a container, or nil if the container has no problem.

@@ -24,6 +24,8 @@ const (
 	// forgetAfter is how long the state of an absent container is kept. A crashed container may return
 	// under the same name, so this time is longer than the kubelet's longest back-off (5 min).
 	forgetAfter = 10 * time.Minute
+	// maxAwaited limits the absent containers that may return, to about 4 MiB.
+	maxAwaited = 1024
 )
 
 // Config configures an Engine. Each threshold is a share above 0 and at most 1. A container is
@@ -184,7 +186,8 @@ func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 
 		id := c.Key()
 		tracked := e.containers[id]
-		if tracked == nil {
+		hasReturned := tracked != nil && tracked.conditions == nil && !c.PodEnded // a static pod keeps its UID
+		if tracked == nil || hasReturned {
 			tracked = &container{conditions: make([]condition, len(e.rules))}
 			for i := range e.rules {
 				tracked.conditions[i].follower = e.rules[i].newFollower()
@@ -196,14 +199,18 @@ func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 		tracked.seenAt = snap.At
 		tracked.absent = false
 		events = e.evaluateRules(events, snap.At, tracked, c)
+		if c.PodEnded && !tracked.isActive() {
+			tracked.conditions = nil // the entry stays, so that the same values are not judged again
+		}
 	}
 
 	return e.evaluateAbsent(events, snap)
 }
 
 // evaluateAbsent appends the events about tracked containers that are missing from the sample. It forgets a
-// container that has been missing for forgetAfter and has no active condition.
+// container that has no active condition and is not expected to return.
 func (e *Engine) evaluateAbsent(events []event.Event, snap *sampler.Snapshot) []event.Event {
+	var awaited []reported.Key
 	for id, c := range e.containers {
 		if c.seenAt.Equal(snap.At) {
 			continue
@@ -216,13 +223,27 @@ func (e *Engine) evaluateAbsent(events []event.Event, snap *sampler.Snapshot) []
 		}
 
 		events = e.evaluateRules(events, snap.At, c, nil)
-		anyActive := slices.ContainsFunc(c.conditions, func(s condition) bool { return s.active })
-		if !anyActive && snap.At.Sub(c.seenAt) >= forgetAfter {
+		switch {
+		case c.isActive():
+		case c.lastSample.PodEnded, snap.At.Sub(c.seenAt) >= forgetAfter:
+			delete(e.containers, id)
+		default:
+			awaited = append(awaited, id)
+		}
+	}
+
+	if len(awaited) > maxAwaited {
+		slices.SortFunc(awaited, func(a, b reported.Key) int { return e.containers[b].seenAt.Compare(e.containers[a].seenAt) })
+		for _, id := range awaited[maxAwaited:] {
 			delete(e.containers, id)
 		}
 	}
 
 	return events
+}
+
+func (c *container) isActive() bool {
+	return slices.ContainsFunc(c.conditions, func(s condition) bool { return s.active })
 }
 
 // evaluateRules updates the container's condition for each rule, and appends the events that are due. If the

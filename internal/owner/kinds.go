@@ -22,8 +22,8 @@ type knownKind struct {
 }
 
 // knownKinds is the table that the programs, the rules and the dashboards share.
-func knownKinds() []knownKind {
-	return []knownKind{
+func knownKinds() [13]knownKind { // an array, because the exporter calls this for every sample of a container
+	return [...]knownKind{
 		{"CronJob", traits{batch: true, recurring: true}},
 		{"DaemonSet", traits{service: true, recurring: true}},
 		{"Deployment", traits{service: true, recurring: true}},
@@ -43,7 +43,7 @@ func knownKinds() []knownKind {
 // findKind ignores case. An unknown kind keeps its spelling.
 func findKind(name string) knownKind {
 	all := knownKinds()
-	if i := slices.IndexFunc(all, func(k knownKind) bool { return strings.EqualFold(k.name, name) }); i >= 0 {
+	if i := slices.IndexFunc(all[:], func(k knownKind) bool { return strings.EqualFold(k.name, name) }); i >= 0 {
 		return all[i]
 	}
 	return knownKind{name: name}
