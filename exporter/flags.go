@@ -4,17 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math"
 	"net/url"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
-	"github.com/cilium/ebpf"
 	"github.com/prometheus/common/promslog"
 	promslogflag "github.com/prometheus/common/promslog/flag"
 	"github.com/prometheus/exporter-toolkit/web"
@@ -45,7 +41,8 @@ type options struct {
 	collectors  *collector.Selection
 
 	cgroupRoot, procFS, sysFS string
-	maxGroups                 int
+	maxGroups                 int // 0 until the node's size is known, unless the flag is set
+	maxGroupsSet              bool
 	maxRun                    time.Duration
 	syscalls                  string
 	syscallsSet               bool // the user set --syscalls.names
@@ -109,7 +106,9 @@ func (o *options) addMeasurementFlags(app *kingpin.Application) {
 	app.Flag("cgroup.root", "Directory that contains the cgroup hierarchies. In a container, use the path at which the host's directory is mounted. Default: the cgroup mount point.").PlaceHolder("DIR").StringVar(&o.cgroupRoot)
 	app.Flag("procfs", "Mount point of the host's /proc.").Default("/proc").StringVar(&o.procFS)
 	app.Flag("sysfs", "Mount point of the host's /sys.").Default("/sys").StringVar(&o.sysFS)
-	app.Flag("bpf.max-cgroups", fmt.Sprintf("Maximum number of cgroups in each BPF map. Memory is allocated at startup: %v KiB per cgroup, and %v KiB more per CPU.", groupKiB, groupCPUKiB)).Default(strconv.Itoa(bpf.DefaultMaxGroups)).IntVar(&o.maxGroups)
+	app.Flag("bpf.max-cgroups", fmt.Sprintf("Maximum number of cgroups in each BPF map. Each takes up to %v KiB, and %v KiB more per CPU. "+
+		"Default: %d for each pod that the node can run and %d more, but at least %d, and a quarter more than exist at startup.",
+		groupKiB, groupCPUKiB, groupsPerPod, systemGroups, bpf.DefaultMaxGroups)).PlaceHolder("NUMBER").IsSetByUser(&o.maxGroupsSet).IntVar(&o.maxGroups)
 	app.Flag("bpf.max-run-time", fmt.Sprintf("Pause a probe when one of its BPF programs takes longer than this on average, so that it can't slow down the node. Default: %d times the program's average in its first minute, at least %v and at most %v.", bpf.BoundFactor, bpf.MinBound, bpf.MaxBound)).
 		PlaceHolder("DURATION").DurationVar(&o.maxRun)
 	app.Flag("syscalls.names", fmt.Sprintf("Comma-separated system calls to count by name, at most %d; all others are counted as %q. "+
@@ -118,7 +117,7 @@ func (o *options) addMeasurementFlags(app *kingpin.Application) {
 	app.Flag("throttle.window", "Trailing window of the throttle ratio.").Default("60s").DurationVar(&o.window)
 
 	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without a limit. The exporter's overhead for such a container is then the same as for a container with a limit, unless the container is idle.").BoolVar(&o.whatIfUnlimited)
-	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. The network probe tracks this many of the node's TCP connections, but at least 65,536 unless the value is below the default. It counts further connections per packet, which costs more CPU time. Memory is allocated at startup: 0.2 KiB per connection.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
+	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. The network probe tracks this many of the node's TCP connections, but at least 65,536 unless the value is below the default. It counts further connections per packet, which costs more CPU time. Each connection takes up to 0.2 KiB.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
 	app.Flag("birth.count-always", "Keep the system call hooks attached at all times, so that every system call of a pod start is counted. By default, the first calls are missed, because the hooks are attached only when a pod's cgroup is created. Outside Kubernetes, they are attached when a container runtime starts.").BoolVar(&o.birthAlways)
 }
 
@@ -170,7 +169,7 @@ func (o *options) validate() error {
 	if !strings.HasPrefix(o.metricsPath, "/") || o.metricsPath == "/" {
 		return fmt.Errorf("--web.telemetry-path=%q: must be a path below the root, such as /metrics", o.metricsPath)
 	}
-	if o.maxGroups <= 0 {
+	if o.maxGroupsSet && o.maxGroups <= 0 {
 		return fmt.Errorf("--bpf.max-cgroups=%d: must be positive", o.maxGroups)
 	}
 	if o.maxConns <= 0 || o.maxConns > 10_000_000 {
@@ -214,80 +213,6 @@ func (o *options) validate() error {
 	}
 
 	return nil
-}
-
-// Across all BPF maps, each cgroup takes groupKiB of memory, plus groupCPUKiB for each CPU.
-const (
-	groupKiB    = 18
-	groupCPUKiB = 0.5
-)
-
-// fitGroups lowers the maximum number of cgroups until the BPF maps fit into half of the available
-// memory (see memoryMiB). The maps are allocated at startup, with space for every possible CPU.
-func (o *options) fitGroups() error {
-	cpus, err := ebpf.PossibleCPU()
-	if err != nil {
-		return fmt.Errorf("counting the possible CPUs: %w", err)
-	}
-
-	memoryMiB := o.memoryMiB()
-	budgetKiB := memoryMiB / 2 * (1 << 10)
-	perGroupKiB := groupKiB + groupCPUKiB*float64(cpus)
-	fittingGroups := max(1, budgetKiB/perGroupKiB)
-	if fittingGroups < float64(o.maxGroups) {
-		o.log.Warn("Lowered --bpf.max-cgroups, so that the BPF maps take at most half of the memory; raise the memory limit to track more cgroups",
-			"from", o.maxGroups, "to", int(fittingGroups), "memory_mib", int(memoryMiB), "possible_cpus", cpus)
-		o.maxGroups = int(fittingGroups)
-	}
-
-	return nil
-}
-
-// memoryMiB returns the machine's memory, or this process's limit if that is lower.
-func (o *options) memoryMiB() float64 {
-	available := math.Inf(1)
-	if info, err := os.ReadFile(filepath.Join(o.procFS, "meminfo")); err == nil {
-		var kib float64
-		if _, err := fmt.Sscanf(string(info), "MemTotal: %f kB", &kib); err == nil {
-			available = kib / (1 << 10)
-		}
-	}
-
-	for _, file := range ownMemoryLimitFiles() {
-		text, err := os.ReadFile(filepath.Join("/sys/fs/cgroup", file))
-		if err != nil {
-			continue
-		}
-		if bytes, err := strconv.ParseFloat(strings.TrimSpace(string(text)), 64); err == nil {
-			available = min(available, bytes/(1<<20))
-		}
-	}
-
-	return available
-}
-
-// ownMemoryLimitFiles returns the files below /sys/fs/cgroup that may hold this process's limit.
-func ownMemoryLimitFiles() []string {
-	files := []string{"memory.max", "memory/memory.limit_in_bytes"} // paths inside a container, for cgroup v2 and v1
-
-	ownCgroups, _ := os.ReadFile("/proc/self/cgroup")
-	for line := range strings.Lines(string(ownCgroups)) {
-		fields := strings.SplitN(strings.TrimSpace(line), ":", 3) // ID:controllers:path
-		if len(fields) < 3 {
-			continue
-		}
-
-		controllers := fields[1]
-		path := fields[2]
-		switch controllers {
-		case "": // cgroup v2
-			files = append(files, filepath.Join(path, "memory.max"))
-		case "memory":
-			files = append(files, filepath.Join("memory", path, "memory.limit_in_bytes"))
-		}
-	}
-
-	return files
 }
 
 // syscallNames returns the system calls to count by name. The production profile has its own list, and adds

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -22,42 +23,31 @@ const timerSlack = 2 * time.Millisecond
 
 // reduceFootprint reduces the CPU and memory usage of the process after startup. Startup needs more
 // memory than normal operation, mostly to parse the kernel's BTF.
-func reduceFootprint(log *slog.Logger) {
+func reduceFootprint(ctx context.Context, log *slog.Logger) {
 	// Use one CPU, as node_exporter does, so that timers do not wake a second CPU.
 	if os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(1)
 	}
 
 	debug.FreeOSMemory()
-	if err := evictExecutablePages(); err != nil {
-		log.Debug("Failed to release unused pages of the executable", "err", err)
-	}
+	go trimExecutable(ctx, log)
 	if _, _, errno := syscall.AllThreadsSyscall(unix.SYS_PRCTL, unix.PR_SET_TIMERSLACK, uintptr(timerSlack), 0); errno != 0 {
 		log.Debug("Failed to set the timer slack", "err", errno) // the call fails in binaries built with cgo
 	}
 }
 
 // By default, Go lets the garbage grow as large as the live heap. That wastes CPU time on small
-// nodes and memory on typical nodes. The exporter allows savedBytes less garbage, but at least
+// nodes and memory on typical nodes. The exporter allows a quarter of the live heap, but at least
 // minGarbageBytes.
-const (
-	minGarbageBytes = 4 << 20
-	savedBytes      = 12 << 20
-)
+const minGarbageBytes = 3 << 20
 
-// gcPercent returns the GOGC value for a live heap, in steps of 10 and at most 200. It allows savedBytes less
-// garbage than Go's default of 100. For example, a heap of 24 MiB may have 12 MiB of garbage, which is
-// GOGC=50.
+// gcPercent returns the GOGC value for a live heap, in steps of 5 and at most 200.
 func gcPercent(liveBytes uint64) int {
-	const maxTenths = 20
+	const step, maxPercent = 5, 200
 
-	allowedGarbage := uint64(minGarbageBytes)
-	if liveBytes > minGarbageBytes+savedBytes {
-		allowedGarbage = liveBytes - savedBytes
-	}
-
-	tenthsOfHeap := (10*allowedGarbage + liveBytes) / (liveBytes + 1) // rounded up; the 1 avoids a division by 0
-	return 10 * int(min(tenthsOfHeap, maxTenths))
+	allowedGarbage := max(minGarbageBytes, liveBytes/4)
+	steps := (100/step*allowedGarbage + liveBytes) / (liveBytes + 1) // rounded up; the 1 avoids a division by 0
+	return int(min(step*steps, maxPercent))
 }
 
 // gcPacer adjusts GOGC to the size of the live heap, unless the user has set GOGC.
@@ -78,6 +68,38 @@ func (p *gcPacer) adjustGOGC() {
 	}
 }
 
+// warmUp is long enough for the first samples, scrapes and requests to the API server.
+const warmUp = 20 * time.Second
+
+// trimExecutable releases the pages of the executable that only the start needed. Recent kernels read ahead in code in
+// spite of MADV_RANDOM, so it then drops those pages too, ever more seldom.
+func trimExecutable(ctx context.Context, log *slog.Logger) {
+	trim := evictExecutablePages
+	for pause := warmUp; ; pause += pause / 4 {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+
+		if err := trim(); err != nil {
+			log.Debug("Failed to release unused pages of the executable", "err", err)
+		}
+		trim = dropUnmappedPages
+	}
+}
+
+// dropUnmappedPages drops the executable's cached pages that no process has mapped.
+func dropUnmappedPages() error {
+	file, err := os.Open("/proc/self/exe")
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	return os.NewSyscallError("fadvise", unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED))
+}
+
 // evictExecutablePages evicts the pages of the executable from memory. Most of these pages were read
 // ahead or were needed only at startup. The kernel reloads a page when it is used again.
 func evictExecutablePages() error {
@@ -91,18 +113,12 @@ func evictExecutablePages() error {
 		return err
 	}
 
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-
 	for line := range strings.Lines(string(mappings)) {
 		// Example: "00400000-01a2b000 r-xp 00000000 08:01 1234 /bin/exporter".
 		var from, to uintptr
-		_, scanErr := fmt.Sscanf(line, "%x-%x r-", &from, &to)
-		isReadOnly := scanErr == nil
-		if !isReadOnly || !strings.HasSuffix(line, " "+path+"\n") {
+		// The writable mapping holds the eBPF objects. Without swap, only its unwritten pages are dropped.
+		_, scanErr := fmt.Sscanf(line, "%x-%x r", &from, &to)
+		if scanErr != nil || !strings.HasSuffix(line, " "+path+"\n") {
 			continue
 		}
 
@@ -114,6 +130,5 @@ func evictExecutablePages() error {
 		}
 	}
 
-	fadviseErr := unix.Fadvise(int(file.Fd()), 0, 0, unix.FADV_DONTNEED)
-	return errors.Join(err, os.NewSyscallError("fadvise", fadviseErr))
+	return errors.Join(err, dropUnmappedPages())
 }

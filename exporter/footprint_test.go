@@ -10,7 +10,7 @@ import (
 )
 
 func TestGCPercent(t *testing.T) {
-	for live, want := range map[uint64]int{0: 200, 2 << 20: 200, 4 << 20: 100, 15 << 20: 30, 48 << 20: 80, 1 << 30: 100} {
+	for live, want := range map[uint64]int{0: 200, 2 << 20: 150, 4 << 20: 75, 15 << 20: 25, 1 << 30: 25} {
 		assert.Equal(t, want, gcPercent(live), "%d bytes", live)
 	}
 }

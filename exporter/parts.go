@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,6 +70,14 @@ func openParts(ctx context.Context, o *options, report func(event.Event)) (_ *pa
 	cfg.Unlimited = o.whatIfUnlimited && o.collectors.Enabled("whatif")
 
 	if len(o.collectors.Probes()) > 0 {
+		if !o.maxGroupsSet {
+			podCapacity := 0
+			if client != nil {
+				podCapacity = o.readPodCapacity(ctx, client.Nodes())
+			}
+			o.maxGroups = groupsForNode(podCapacity, len(p.tree.Groups()))
+		}
+
 		probes, err := o.probeConfig()
 		if err != nil {
 			return nil, err
@@ -141,6 +150,7 @@ func (o *options) cgroupConfig() cgroup.Config {
 // probeConfig returns the configuration of the probes. It first lowers o.maxGroups if the BPF maps would not
 // fit into memory.
 func (o *options) probeConfig() (bpf.Config, error) {
+	o.maxGroups = cmp.Or(o.maxGroups, bpf.DefaultMaxGroups)
 	err := o.fitGroups()
 	probes := o.collectors.Probes()
 	if o.operator.URL != "" { // the kill probe is needed only for events that are sent to the operator

@@ -91,7 +91,7 @@ func runExporter(ctx context.Context, o *options) error {
 		return err
 	}
 
-	reduceFootprint(o.log)
+	reduceFootprint(ctx, o.log)
 	p.startSources(ctx, measuring)
 	engine := whisper.NewEngine(o.engineConfig(p.informer != nil, records))
 	measuring.Go(func() error {
