@@ -26,12 +26,12 @@ bench: ## measure the cost of each probe
 	$(BENCHSTAT) $(BASELINE) bin/bench.txt
 
 .PHONY: bench-beside
-# Benchmark the exporter, cAdvisor and node_exporter with 20 to 1,000 containers, as root (CONTAINERS=250 selects, BASELINE=path
-# adds another version of the exporter).
+# Benchmark the exporter, cAdvisor and node_exporter with 250 pods, first steady and then under churn; takes 15 minutes, as root
+# (CONTAINERS=20, LENGTH=2m shortens the churn, BASELINE=path adds another version of the exporter; each option turns off publishing).
 bench-beside: build ## compare the cost with cAdvisor and node_exporter
 	$(call need,prometheus-node-exporter)
 	cd dev && go build -o ../bin/ ./bench/cmd/exporters ./testbed/cmd/load && go -C bench/cadvisor build -ldflags '-s -w' -o ../../../bin/cadvisor .
-	cd dev && $(SUDO) ../bin/exporters $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(BASELINE),-baseline '$(abspath $(BASELINE))')
+	cd dev && $(SUDO) ../bin/exporters $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(LENGTH),-length $(LENGTH)) $(if $(BASELINE),-baseline '$(abspath $(BASELINE))')
 
 .PHONY: bench-busy
 # Benchmark the capacity that a Go service, Redis, nginx and PostgreSQL lose; takes 50 minutes on an idle machine, as root

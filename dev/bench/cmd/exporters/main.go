@@ -11,8 +11,9 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -23,18 +24,37 @@ import (
 )
 
 const (
-	settle = 65 * time.Second // Wait this long before each measurement, so that the programs release their startup memory.
-	length = time.Minute      // A measurement covers whole cycles of the programs' periodic work.
-	every  = 15 * time.Second // the scrape interval
+	// window covers whole cycles of the programs' periodic work. A phase reports the mean memory of its last window.
+	window       = time.Minute
+	scrapeEvery  = 15 * time.Second
+	readEvery    = 100 * time.Millisecond // how often the memory is read
+	exporterName = "**kernel-gossip**"
+	cAdvisorName = "cAdvisor as in the kubelet"
 )
 
+// plan describes a run. The phase with churn follows the steady phase, with the same processes.
+type plan struct {
+	containers, churn         int
+	steadyLength, churnLength time.Duration
+	baseline                  string
+}
+
 func main() {
-	numbers := flag.String("containers", "20,250,1000", "numbers of containers")
-	churns := flag.String("churn", "0,10", "numbers of additional containers that are created and removed per second")
-	baseline := flag.String("baseline", "", "another version of the exporter to measure beside this one")
+	var p plan
+	flag.IntVar(&p.containers, "containers", 250, "number of containers")
+	flag.IntVar(&p.churn, "churn", 10, "number of additional pods that are created and removed per second")
+	flag.DurationVar(&p.steadyLength, "steady", 2*time.Minute+scrapeEvery, "length of the steady phase; both programs keep two minutes of samples")
+	flag.DurationVar(&p.churnLength, "length", 12*time.Minute, "length of the phase with churn")
+	flag.StringVar(&p.baseline, "baseline", "", "another version of the exporter to measure beside this one")
 	flag.Parse()
+
 	program.Main("exporters", func(ctx context.Context) error {
-		return run(ctx, strings.Split(*numbers, ","), strings.Split(*churns, ","), *baseline)
+		results, err := p.run(ctx)
+		fmt.Print(table(results))
+		if err != nil || flag.NFlag() > 0 { // Other results must not replace the published table.
+			return err
+		}
+		return performance.Update("exporters", fmt.Sprintf("On %s.\n\n%s", performance.Machine(), table(results)))
 	})
 }
 
@@ -44,9 +64,6 @@ type rival struct {
 	url     string
 	command []string
 	group   *throttled.Group
-	scrapes []scrape
-	before  usage
-	probes  float64
 }
 
 // start runs a copy of the program in its cgroup.
@@ -69,14 +86,14 @@ func newGroup(path string) (*throttled.Group, error) {
 	return throttled.Make(path, "cpuset", "memory", "pids", "blkio")
 }
 
-func rivals(baseline, operatorURL string) []*rival {
+func rivals(baseline string, exporterFlags []string) []*rival {
 	exporter := func(name, program, address string) *rival {
-		return &rival{name: name, url: "http://" + address + "/metrics", command: []string{
-			program, "--web.listen-address=" + address, "--profile=production", "--whisper.url=" + operatorURL, "--kubernetes=off", "--log.level=error"}}
+		command := []string{program, "--web.listen-address=" + address, "--log.level=error"}
+		return &rival{name: name, url: "http://" + address + "/metrics", command: slices.Concat(command, exporterFlags)}
 	}
 	all := []*rival{
-		exporter("**kernel-gossip**", "../bin/kernel-gossip-exporter", "127.0.0.1:19955"),
-		{name: "cAdvisor as in the kubelet", url: "http://127.0.0.1:19957/metrics", command: []string{
+		exporter(exporterName, "../bin/kernel-gossip-exporter", "127.0.0.1:19955"),
+		{name: cAdvisorName, url: "http://127.0.0.1:19957/metrics", command: []string{
 			"../bin/cadvisor", "-listen=127.0.0.1:19957", "-root=/kubepods"}},
 		{name: "node_exporter, of the machine alone", url: "http://127.0.0.1:19958/metrics", command: []string{
 			"prometheus-node-exporter", "--web.listen-address=127.0.0.1:19958", "--log.level=error"}},
@@ -87,59 +104,35 @@ func rivals(baseline, operatorURL string) []*rival {
 	return all
 }
 
-func run(ctx context.Context, numbers, churns []string, baseline string) error {
-	store, err := os.MkdirTemp("", "kernel-gossip-exporters-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(store)
-
-	operator, err := program.StartCommand(ctx, exec.Command("../bin/kernel-gossip-operator", "--store.directory="+store))
-	if err != nil {
-		return fmt.Errorf("starting the operator: %w", err)
-	}
-	defer operator.Stop()
-
-	var results []result
-	for _, number := range numbers {
-		n, err := strconv.Atoi(number)
-		if err != nil {
-			return err
-		}
-		for _, churned := range churns {
-			churn, err := strconv.Atoi(churned)
-			if err != nil {
-				return err
-			}
-			fmt.Fprintf(os.Stderr, "%s %d containers, %d created and removed per second: %s\n", time.Now().Format(time.TimeOnly), n, churn, settle+length)
-			r, err := measure(ctx, rivals(baseline, operator.URL), n, churn)
-			if err != nil {
-				return fmt.Errorf("%d containers, %d created and removed per second: %w", n, churn, err)
-			}
-			results = append(results, r...)
-			fmt.Print(table(r))
-		}
-	}
-	fmt.Print("\n", table(results))
-	if flag.NFlag() > 0 { // Partial results must not replace the whole table.
-		return nil
-	}
-	return performance.Update("exporters", fmt.Sprintf("On %s.\n\n%s", performance.Machine(), table(results)))
-}
-
-func measure(ctx context.Context, rs []*rival, n, churn int) (results []result, err error) {
+func (p plan) run(ctx context.Context) (results []result, err error) {
 	dir, err := os.MkdirTemp("../bin", "exporters-") // Avoid /tmp, which may be in memory.
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	for i := range n {
-		g, failed := container(i, n)
+
+	operator, err := program.StartCommand(ctx, exec.Command("../bin/kernel-gossip-operator", "--store.directory="+filepath.Join(dir, "store")))
+	if err != nil {
+		return nil, fmt.Errorf("starting the operator: %w", err)
+	}
+	defer operator.Stop()
+
+	node := startNode(p.containers + p.churn)
+	defer node.Close()
+	flags, err := node.exporterFlags(filepath.Join(dir, "kubeconfig"))
+	if err != nil {
+		return nil, err
+	}
+
+	for i := range p.containers {
+		g, failed := node.startContainer(i, p.containers)
 		if failed != nil {
 			return nil, failed
 		}
 		defer func() { err = errors.Join(err, g.Close()) }()
 	}
+
+	rs := rivals(p.baseline, append(flags, "--whisper.url="+operator.URL))
 	for i, r := range rs {
 		if r.group, err = newGroup(fmt.Sprintf("/kernel-gossip-exporters-%d-%d", os.Getpid(), i)); err != nil {
 			return nil, err
@@ -149,59 +142,126 @@ func measure(ctx context.Context, rs []*rival, n, churn int) (results []result, 
 			return nil, err
 		}
 	}
+
+	// The CPU time of the steady phase leaves out the start.
+	results, err = measure(ctx, rs, fmt.Sprintf("%d containers", p.containers), p.steadyLength, window)
+	if err != nil || p.churn == 0 {
+		return results, err
+	}
+	churned, err := p.measureChurn(ctx, rs, node)
+	return append(results, churned...), err
+}
+
+func (p plan) measureChurn(ctx context.Context, rs []*rival, node *node) ([]result, error) {
+	churning, ctx := errgroup.WithContext(ctx)
 	ctx, end := context.WithCancel(ctx)
-	var churning errgroup.Group
+	defer end()
+
+	began := time.Now()
 	churning.Go(func() error {
-		_, err := throttled.Churn(ctx, float64(churn), func(i int) (*throttled.Group, error) { return container(n+i, n) })
+		made, err := throttled.Churn(ctx, float64(p.churn), func(i int) (*throttled.Group, error) {
+			if ended := i - p.churn - 1; ended >= 0 { // Churn has just removed this container
+				node.deletePod(p.containers + ended)
+			}
+			return node.startContainer(p.containers+i, p.containers)
+		})
+		if rate := float64(made) / time.Since(began).Seconds(); err == nil && rate < 0.95*float64(p.churn) {
+			return fmt.Errorf("created only %.1f of %d pods per second; run the benchmark on an idle machine", rate, p.churn)
+		}
 		return err
 	})
-	defer func() {
-		end()
-		err = errors.Join(err, churning.Wait())
-	}()
 
-	if err := wait(ctx, settle); err != nil {
-		return nil, err
+	phase := fmt.Sprintf("and %d new pods per second for %g minutes", p.churn, p.churnLength.Minutes())
+	results, err := measure(ctx, rs, phase, p.churnLength, p.churnLength)
+	end()
+
+	return results, errors.Join(err, churning.Wait())
+}
+
+// measure scrapes all programs for one phase. Their CPU time counts during the last cpuWindow.
+func measure(ctx context.Context, rs []*rival, phase string, length, cpuWindow time.Duration) ([]result, error) {
+	fmt.Fprintf(os.Stderr, "%s %s: %s\n", time.Now().Format(time.TimeOnly), phase, length)
+
+	results := make([]result, len(rs))
+	group, ctx := errgroup.WithContext(ctx)
+	end := time.Now().Add(length)
+	for i, r := range rs {
+		results[i] = result{Name: r.name, Phase: phase}
+		group.Go(func() error { return results[i].watchMemory(ctx, r, end) })
 	}
-	for _, r := range rs {
-		s, err := r.scrape(ctx) // Exclude the one-time cost of the first scrape.
-		if err != nil {
-			return nil, err
-		}
-		r.probes = s.Values[runSeconds]
-		if r.before, err = usageOf(r.group); err != nil {
-			return nil, err
-		}
+	group.Go(func() error { return scrapeAll(ctx, rs, results, end, cpuWindow) })
+	if err := group.Wait(); err != nil {
+		return nil, fmt.Errorf("%s: %w", phase, err)
 	}
-	began := time.Now()
-	for time.Since(began) < length {
-		if err := wait(ctx, every); err != nil {
-			return nil, err
-		}
-		for _, r := range rs {
-			s, err := r.scrape(ctx)
-			if err != nil {
-				return nil, err
-			}
-			r.scrapes = append(r.scrapes, s)
-		}
-	}
-	took := time.Since(began).Seconds()
-	for _, r := range rs {
-		u, err := usageOf(r.group)
-		if err != nil {
-			return nil, err
-		}
-		probes := r.scrapes[len(r.scrapes)-1].Values[runSeconds] - r.probes
-		results = append(results, result{
-			Name: r.name, Containers: n, Churn: float64(churn), Usage: u,
-			Cores: (u.CPU - r.before.CPU).Seconds() / took, Probes: probes / took, Scrape: median(r.scrapes),
-		})
-	}
+
 	return results, nil
 }
 
-const runSeconds = "kernel_gossip_exporter_bpf_run_seconds_total"
+// watchMemory sets the peak of the whole phase, and the mean of its last window.
+func (res *result) watchMemory(ctx context.Context, r *rival, end time.Time) error {
+	var sum usage
+	var readings int64
+	for time.Now().Before(end) {
+		u, err := usageOf(r.group)
+		if err != nil {
+			return err
+		}
+
+		res.Peak = max(res.Peak, u.Charged)
+		if time.Until(end) <= window {
+			sum = usage{Anonymous: sum.Anonymous + u.Anonymous, File: sum.File + u.File, Charged: sum.Charged + u.Charged}
+			readings++
+			res.Usage = usage{Anonymous: sum.Anonymous / readings, File: sum.File / readings, Charged: sum.Charged / readings}
+		}
+
+		if err := wait(ctx, readEvery); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// scrapeAll scrapes the programs one after the other, and sets their CPU time and their typical scrape.
+func scrapeAll(ctx context.Context, rs []*rival, results []result, end time.Time, cpuWindow time.Duration) error {
+	scrapes := make([][]scrape, len(rs))
+	for rounds := time.Until(end).Round(scrapeEvery)/scrapeEvery - 1; rounds >= 0; rounds-- {
+		left := rounds * scrapeEvery
+		if err := wait(ctx, time.Until(end)-left); err != nil {
+			return err
+		}
+
+		for i, r := range rs {
+			s, err := r.scrape(ctx)
+			if err != nil {
+				return err
+			}
+			if left <= cpuWindow {
+				scrapes[i] = append(scrapes[i], s)
+			}
+		}
+	}
+
+	for i, all := range scrapes {
+		if len(all) < 2 {
+			return fmt.Errorf("a phase must last at least %s", 2*scrapeEvery)
+		}
+		first, last := all[0], all[len(all)-1]
+		if rs[i].name == exporterName && last.Values[reportedCores] == 0 {
+			return errors.New("the exporter has not matched its containers with the pods and the kubelet's usage")
+		}
+
+		seconds := last.At.Sub(first.At).Seconds()
+		results[i].Cores = (last.CPU - first.CPU).Seconds() / seconds
+		results[i].Probes = (last.Values[runSeconds] - first.Values[runSeconds]) / seconds
+		results[i].Scrape = median(all)
+	}
+	return nil
+}
+
+const (
+	runSeconds    = "kernel_gossip_exporter_bpf_run_seconds_total"
+	reportedCores = "kernel_gossip_cpu_reported_cores"
+)
 
 func wait(ctx context.Context, d time.Duration) error {
 	select {
@@ -212,21 +272,21 @@ func wait(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// container starts the i-th of n containers, in a cgroup that is named as the kubelet would name
+// startContainer starts the i-th container, in a cgroup that is named as the kubelet would name
 // it. Out of every five containers, one is throttled. Another has no limit, and runs two threads
 // that compete for one CPU. The remaining three work in every period but stay far below their
 // limit. The more containers there are, the less often each works, so that the machine is not
 // overloaded. The containers make a system call after every 8 µs of CPU time, like PostgreSQL under
 // pgbench -S.
-func container(i, n int) (*throttled.Group, error) {
-	g, err := newGroup(fmt.Sprintf("/kubepods/burstable/pod%08x-0000-4000-8000-%012d/%064x", os.Getpid(), i, i+1))
+func (n *node) startContainer(i, total int) (*throttled.Group, error) {
+	g, err := newGroup("/kubepods/burstable/pod" + podUID(i) + "/" + containerID(i))
 	if err != nil {
 		return nil, err
 	}
 	limit := throttled.Period / 10
 	const calls = "-between=8us"
-	load := exec.Command("../bin/load", calls, "-calm", "-work=50us", "-rest="+max(throttled.Period, time.Duration(n)*400*time.Microsecond).String())
-	idle := "-idle=" + max(time.Second, time.Duration(n)*10*time.Millisecond).String()
+	load := exec.Command("../bin/load", calls, "-calm", "-work=50us", "-rest="+max(throttled.Period, time.Duration(total)*400*time.Microsecond).String())
+	idle := "-idle=" + max(time.Second, time.Duration(total)*10*time.Millisecond).String()
 	switch i % 5 {
 	case 0:
 		limit, load = throttled.Period/100, exec.Command("../bin/load", calls, "-threads=1", "-busy=5ms", idle)
@@ -239,5 +299,7 @@ func container(i, n int) (*throttled.Group, error) {
 	if err := errors.Join(err, g.Run(load)); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
+
+	n.addPod(i, int64(1000*limit/throttled.Period))
 	return g, nil
 }

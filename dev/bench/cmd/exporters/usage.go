@@ -66,6 +66,8 @@ func copyProgram(path, dir string) (string, error) {
 
 // scrape is the result of one scrape.
 type scrape struct {
+	At     time.Time     // when the scrape ended
+	CPU    time.Duration // the CPU time of the program until then
 	Took   time.Duration
 	Bytes  int // the size of the uncompressed text
 	Series int
@@ -87,6 +89,7 @@ func (r *rival) scrape(ctx context.Context) (scrape, error) {
 	}
 	req.Header.Set("Accept", "text/plain;version=0.0.4")
 	req.Header.Set("Accept-Encoding", "gzip")
+	req.Header.Set("Authorization", "Bearer benchmark")
 	began := time.Now()
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
@@ -94,10 +97,15 @@ func (r *rival) scrape(ctx context.Context) (scrape, error) {
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
-	s := scrape{Took: time.Since(began)}
+	s := scrape{At: time.Now(), Took: time.Since(began)}
 	if err != nil {
 		return s, fmt.Errorf("scraping %s: %w", r.name, err)
 	}
+	used, err := usageOf(r.group)
+	if err != nil {
+		return s, err
+	}
+	s.CPU = used.CPU
 	if resp.StatusCode != http.StatusOK {
 		return s, fmt.Errorf("scraping %s: %s", r.name, resp.Status)
 	}
@@ -124,15 +132,14 @@ func (r *rival) scrape(ctx context.Context) (scrape, error) {
 	return s, nil
 }
 
-// result holds the measurements of one process at a given container count.
+// result holds the measurements of one program in one phase.
 type result struct {
-	Name       string
-	Containers int
-	Churn      float64 // containers created and removed per second
-	Cores      float64
-	Probes     float64 // cores that BPF programs used in the context of other processes
-	Usage      usage   // the usage at the end of the measurement
-	Scrape     scrape  // the scrape with the median duration
+	Name, Phase string
+	Cores       float64
+	Probes      float64 // cores that BPF programs used in the context of other processes
+	Usage       usage   // the mean memory at the end of the phase
+	Peak        int64   // the most bytes that were charged
+	Scrape      scrape  // the scrape with the median duration
 }
 
 // median returns the scrape with the median duration.
@@ -143,12 +150,21 @@ func median(scrapes []scrape) scrape {
 
 func table(results []result) string {
 	var b strings.Builder
-	b.WriteString("| containers | made and removed a second | | CPU, % of a core | charged to its cgroup, MiB | anonymous + files + kernel | scrape, ms | series | kB |\n" +
+	b.WriteString("| load | | CPU, % of a core | charged to its cgroup, MiB | anonymous + files + kernel | peak, MiB | scrape, ms | series | kB |\n" +
 		"|---|---|---|---|---|---|---|---|---|\n")
+	var exporter result
 	for _, r := range results {
-		fmt.Fprintf(&b, "| %d | %g | %s | %.2f%s | %.1f | %.1f + %.1f + %.1f | %.1f | %d | %.0f |\n", r.Containers, r.Churn, r.Name,
-			100*r.Cores, probes(r.Probes), mib(r.Usage.Charged), mib(r.Usage.Anonymous), mib(r.Usage.File), mib(r.Usage.Kernel()),
+		fmt.Fprintf(&b, "| %s | %s | %.2f%s | %.1f | %.1f + %.1f + %.1f | %.1f | %.1f | %d | %.0f |\n", r.Phase, r.Name,
+			100*r.Cores, probes(r.Probes), mib(r.Usage.Charged), mib(r.Usage.Anonymous), mib(r.Usage.File), mib(r.Usage.Kernel()), mib(r.Peak),
 			float64(r.Scrape.Took.Microseconds())/1000, r.Scrape.Series, float64(r.Scrape.Bytes)/1000)
+
+		switch r.Name {
+		case exporterName:
+			exporter = r
+		case cAdvisorName:
+			fmt.Fprintf(&b, "| %s | **ratio to cAdvisor** | **%.2f** | **%.2f** | | **%.2f** | | | |\n", r.Phase,
+				(exporter.Cores+exporter.Probes)/r.Cores, mib(exporter.Usage.Charged)/mib(r.Usage.Charged), mib(exporter.Peak)/mib(r.Peak))
+		}
 	}
 	return b.String()
 }
