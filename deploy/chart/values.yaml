@@ -111,10 +111,10 @@ exporter:
   # docs/overhead.md says when to raise these values.
   # There is no CPU limit, because a throttled exporter would miss data.
   resources:
-    requests: {cpu: 50m, memory: 96Mi}
+    requests: {cpu: 50m, memory: 144Mi}
     limits: {memory: 384Mi}
   # GOMEMLIMIT. Keep it below resources.limits.memory, which must also cover the BPF maps.
-  goMemLimit: 160MiB
+  goMemLimit: 128MiB
   # Run on every node, including tainted ones.
   tolerations: [{operator: Exists}]
   # These labels are required in addition to kubernetes.io/os: linux.

@@ -22,7 +22,7 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
-  # To find the kubelet's address.
+  # To find the kubelet's address and the node's pod capacity.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get]

@@ -56,7 +56,7 @@ spec:
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-            - {name: GOMEMLIMIT, value: "160MiB"}
+            - {name: GOMEMLIMIT, value: "128MiB"}
             # The flag --whisper.token-file overrides this variable.
             - {name: WHISPER_TOKEN_FILE, value: /var/run/secrets/kernel-gossip/token}
           ports:
@@ -82,7 +82,7 @@ spec:
               memory: 384Mi
             requests:
               cpu: 50m
-              memory: 96Mi
+              memory: 144Mi
           securityContext:
             # The exporter runs as root because Kubernetes gives added capabilities only to root.
             runAsUser: 0

@@ -36,7 +36,7 @@ type exporter struct {
 func exporterCommand(args ...string) *exec.Cmd {
 	cmd := exec.Command("/proc/self/exe", "/exporter", "--profile=production", "--cgroup.root="+groups)
 	cmd.Args = append(cmd.Args, args...)
-	cmd.Env = append(os.Environ(), role+"=exporter", "GOMEMLIMIT=160MiB")
+	cmd.Env = append(os.Environ(), role+"=exporter", "GOMEMLIMIT=128MiB")
 	return cmd
 }
 
