@@ -543,7 +543,7 @@ groups:
             workload:kernel_gossip_cpu_limit_to_raise_cores:max
               or
             label_replace(round(
-              workload:kernel_gossip_cpu_throttle_queue_seconds:max > 0.05 <= 30
+              workload:kernel_gossip_cpu_throttle_queue_seconds:max > 0.05
                 > on (cluster, namespace, workload, workload_kind, container)
               min by (cluster, namespace, workload, workload_kind, container) (
                 2 * max_over_time(workload:kernel_gossip_harm:max{evidence="requests_delayed"}[30m])

@@ -243,8 +243,8 @@ groups:
             max by (cluster, instance, namespace, pod, container, workload, workload_kind) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""})
           )
 
-      # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod, or the deprecated
-      # value 60 if an untraced pod is saturated. The time can include background work, so it fires an alert only for a latency-sensitive workload.
+      # How long the slowest 1% of work queued behind the CPU limit in the workload's most affected pod.
+      # The time can include background work, so it fires an alert only for a latency-sensitive workload.
       - record: workload:kernel_gossip_cpu_throttle_queue_seconds:max
         expr: |
           max by (cluster, namespace, workload, workload_kind, container) (
@@ -298,16 +298,16 @@ groups:
                 unless on (cluster, instance, namespace, pod, container)
               last_over_time(kernel_gossip_requests_rare_delay_harmless{exported_container="",exported_pod=""}[2m])
                 unless on (cluster, instance, namespace, pod, container)
-              (last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1 or sgn(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 30))
+              (last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1)
             , "evidence", "sensitive_rare_requests", "", "")
               * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
               topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
               or on (cluster, namespace, workload, workload_kind, container)
-            label_replace(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 <= 30, "evidence", "sensitive_queued", "", "")
+            label_replace(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05, "evidence", "sensitive_queued", "", "")
               * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
               topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
               or on (cluster, namespace, workload, workload_kind, container)
-            label_replace(last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1 or sgn(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 30), "evidence", "sensitive_saturated", "", "")
+            label_replace(last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1, "evidence", "sensitive_saturated", "", "")
               * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
               topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
           )

@@ -226,11 +226,11 @@ func (in Input) endsUnverifiedAlert(r Report) bool {
 	})
 }
 
-// repeatsPoll reports whether an observation is a classic alert about a finding that the operator
+// repeatsPoll reports whether an observation is an unnamed alert about a finding that the operator
 // measures itself. Such an alert has the same data, but later.
 func (in Input) repeatsPoll(o v1alpha1.Observation) bool {
-	isClassicAlert := o.Source == v1alpha1.ObservedByAlert && o.Alert == ""
-	return isClassicAlert && in.Polled && in.hadReason(v1alpha1.ReasonMeasured)
+	isUnnamedAlert := o.Source == v1alpha1.ObservedByAlert && o.Alert == ""
+	return isUnnamedAlert && in.Polled && in.hadReason(v1alpha1.ReasonMeasured)
 }
 
 // age returns an observation as it is stored from now on, or false if it no longer counts. EndsAt is nil until

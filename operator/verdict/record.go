@@ -79,7 +79,7 @@ func haveSameLimit(a, b v1alpha1.Observation) bool {
 func limitOf(o v1alpha1.Observation) float64 { return ptr.Deref(o.Evidence.CPULimitCores, 0) }
 
 // withdraw sets EndsAt of an observation whose source no longer sees the problem. An observation from pods gets
-// a grace period. The classic alerts (empty Alert) share one observation, so their findings must match.
+// a grace period. Unnamed alerts share one observation, so their findings must match.
 func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observation {
 	switch {
 	case stored.EndsAt != nil: // The observation is already withdrawn.
@@ -90,7 +90,7 @@ func (in Input) withdraw(stored, ended v1alpha1.Observation) v1alpha1.Observatio
 			left = 0 // The pods' findings ended while the operator was not running, or the pods have started.
 		}
 		stored.EndsAt = new(metav1.NewTime(in.Now.Add(left)))
-	case stored.Alert != "", stored.Finding == ended.Finding: // One classic alert can't end another.
+	case stored.Alert != "", stored.Finding == ended.Finding: // One unnamed alert can't end another.
 		stored.EndsAt = new(metav1.NewTime(in.Now))
 	}
 	return stored

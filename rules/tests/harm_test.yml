@@ -150,8 +150,8 @@ tests:
         values: 1x30
       - series: kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="bare-1",container="app",workload="bare",workload_kind="Pod",evidence="work_delayed"}
         values: 0.05x30
-      - series: kernel_gossip_cpu_throttle_queue_seconds{namespace="shop",pod="bare-1",container="app"}
-        values: 60x30 # stands for saturation
+      - series: kernel_gossip_cpu_saturated{namespace="shop",pod="bare-1",container="app"}
+        values: 1x30
       - series: kernel_gossip_container_info{namespace="shop",pod="batch-1",container="app",workload="batch",workload_kind="Deployment"}
         values: 1x130
       - series: kernel_gossip_cpu_limit_cores{namespace="shop",pod="batch-1",container="app"}

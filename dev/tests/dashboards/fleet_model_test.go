@@ -44,7 +44,6 @@ type phase struct {
 	from             int
 	burstEvery       int // Requests are slow only for 4 seconds in this many minutes.
 	restartsExporter bool
-	oldExporter      bool // The exporter publishes no verdict.
 }
 
 func (p phase) pausesAt(minute, second int) bool {
@@ -114,23 +113,20 @@ func (f *fleet) runReplica(server *modeled.Server, r replicas) {
 				f.events = append(f.events, engine.Observe(snapshot)...)
 			}
 		}
-		f.scrape(snapshot.Containers[0], minute+1, current.oldExporter)
+		f.scrape(snapshot.Containers[0], minute+1)
 	}
 }
 
-var (
-	isFleetMetric = regexp.MustCompile(`^kernel_gossip_(container|cpu|requests)_`).MatchString
-	isVerdict     = regexp.MustCompile(`requests_harmful|requests_slowest|cpu_saturated`).MatchString
-)
+var isFleetMetric = regexp.MustCompile(`^kernel_gossip_(container|cpu|requests)_`).MatchString
 
-func (f *fleet) scrape(c sampler.Container, minute int, oldExporter bool) {
+func (f *fleet) scrape(c sampler.Container, minute int) {
 	c.Needed = &sampler.LimitNeeded{Recommended: 1.1}
 	samples, err := f.scraper.Scrape(textparse.ParserOptions{}, time.Duration(minute)*time.Minute, c)
 	require.NoError(f.t, err)
 
 	for _, s := range samples {
 		name := s.Metric.Get("__name__")
-		if s.H != nil || !isFleetMetric(name) || (oldExporter && isVerdict(name)) {
+		if s.H != nil || !isFleetMetric(name) {
 			continue
 		}
 

@@ -21,9 +21,8 @@ import (
 const (
 	ms = time.Millisecond
 
-	harmfulDelay = "workload:kernel_gossip_harmful_delay_seconds:max5m"
-	// warnedMinutes is long enough for a warning.
-	warnedMinutes = `count_over_time(ALERTS{alertname=~"KernelGossip(CPULimitHarmful|RequestsThrottled|IncomingWorkDelayed)",alertstate="firing"}[1h])`
+	harmfulDelay  = "workload:kernel_gossip_harmful_delay_seconds:max5m"
+	warnedMinutes = `count_over_time(ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}[1h])`
 )
 
 func traffic(perSecond, slowShare float64, delay time.Duration) modeled.Load {
@@ -77,11 +76,9 @@ func hardCases() map[string][]replicas {
 		"fixed":              {resized(calm, 110*ms)},
 		"saturated-peak":     {changing(phase{Load: saturated}, phase{from: 20, Load: traffic(200, 0, 0)})},
 		"saturated-worker":   {steady(1, modeled.Load{Saturated: true})},
-		"old-worker":         {changing(phase{Load: modeled.Load{Saturated: true}, oldExporter: true})},
 		"rollouts":           rollouts,
 		"restart":            {changing(phase{Load: slow}, phase{from: 31, Load: slow, restartsExporter: true})},
 		"restart-sampled":    {changing(phase{Load: sampled}, phase{from: 31, Load: sampled, restartsExporter: true})},
-		"upgrade":            {changing(phase{Load: slow, oldExporter: true}, phase{from: 31, Load: slow, restartsExporter: true}), steady(1, calm)},
 		"many-harmed":        {steady(30, traffic(1, 0.003, 500*ms))},
 		"many-tiny":          {steady(20, traffic(0.1, 0.3, 300*ms))}, // No replica gets enough requests to be a server.
 	}
@@ -183,13 +180,9 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 
 	harmed := []string{
 		"steady", "grpc", "bursts", "hot-replica", "hot-quiet", "hot-slow-api", "resized-too-little", "fixed", "saturated-peak",
-		"rollouts", "restart", "restart-sampled", "upgrade", "many-harmed", "timeouts",
+		"rollouts", "restart", "restart-sampled", "many-harmed", "timeouts",
 	}
-	listWarned := func() []string { return slices.Collect(maps.Keys(f.query(warnedMinutes, fleetMinutes))) }
-	assert.ElementsMatch(t, harmed, listWarned())
-
-	f.play([]string{"../../../rules/kernel-gossip-requests.rules.yml"})
-	assert.ElementsMatch(t, harmed, listWarned())
+	assert.ElementsMatch(t, harmed, slices.Collect(maps.Keys(f.query(warnedMinutes, fleetMinutes))))
 }
 
 // The throttling alone keeps this pod's finding active.

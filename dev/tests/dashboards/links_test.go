@@ -79,6 +79,7 @@ func TestAlertsLeadToPanels(t *testing.T) {
 		"KernelGossipDegraded":              "Exporters",
 		"KernelGossipFindingsStale":         "Age of the findings about workloads",
 		"KernelGossipDuplicateSeries":       "Exporters",
+		"KernelGossipMetricsLie":            "Throttled periods",
 	}
 
 	for _, r := range rulesOf(t, ruleFiles(t)) {

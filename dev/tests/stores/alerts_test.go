@@ -91,6 +91,8 @@ func (in incident) series(cluster string) string {
 			if in.delayed && row != pod {
 				add("requests_skipped_total", row, values(0, 6000))
 				add("cpu_throttle_delay_lower_bound_seconds", row, values(0.05, 0))
+				add("requests_is_server", row, values(1, 0))
+				add("requests_harmful_delay_seconds", row+fmt.Sprintf(`,workload="web",workload_kind=%q,evidence="work_delayed"`, kind), values(0.05, 0))
 			}
 		}
 		if in.oomKills {
@@ -117,7 +119,7 @@ func (in incident) restartSeries(cluster string, start time.Time) string {
 	return fmt.Sprintf(`  kernel_gossip_operator_last_cpu_limit_restart_timestamp_seconds{cluster=%q,instance="operator",namespace="shop",pod="web-0",container="app"}%s`+"\n", cluster, &text)
 }
 
-// Each incident gives exactly one alert, and the operator still gets its findings.
+// Each incident gives exactly one alert about its workload, and the operator still gets its findings.
 func TestOneAlertForEachIncident(t *testing.T) {
 	t.Parallel()
 	const low, harmful = "KernelGossipCPULimitLow info", "KernelGossipCPULimitHarmful warning"
@@ -157,7 +159,7 @@ func TestOneAlertForEachIncident(t *testing.T) {
 	vm, server := inVictoriaMetrics(t, parse(t, load(time.Now().Add(-(minutes+1)*time.Minute))), time.Minute, read(t, files...))
 	for name, s := range map[string]store{"vmalert": vm, "Prometheus": inPrometheus(t, parse(t, load(time.Unix(0, 0))), time.Minute, files)} {
 		got := map[string][]string{}
-		for _, a := range s.query(t, `count_over_time(ALERTS{alertstate="firing"}[1d])`) {
+		for _, a := range s.query(t, `count_over_time(ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"}[1d])`) {
 			cluster := string(a.Metric["cluster"])
 			got[cluster] = append(got[cluster], fmt.Sprint(a.Metric["alertname"], " ", a.Metric["severity"]))
 		}
@@ -168,10 +170,11 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		assert.Equal(t, map[string]finding{"web": {v1alpha1.LimitTooLow, "1100m", 3}}, found, name)
 	}
 	checkLiveAlerter(t, server, files, `^Container app was delayed by at least 50ms in the most affected 1% of its requests\. The cause was throttling by `+
-		`the pod's CPU limit of 500m\. Set a CPU limit of about 1100m\. For details, run: kubectl gossip show deployment/web -n shop$`)
+		`the pod's CPU limit of 500m\. Metrics show 40% of the limit in use, but the kernel throttled 35% of the periods\. `+
+		`Set a CPU limit of about 1100m\. For details, run: kubectl gossip show deployment/web -n shop$`)
 }
 
-// A server's tracing ends in minute 5, and resumes in minute 30. Earlier exporters publish frozen counters in that time.
+// A server's tracing ends in minute 5, and resumes in minute 30. A server whose counters stay is the reference.
 func TestReappearingCountersDoNotDelayTheWarning(t *testing.T) {
 	t.Parallel()
 	var text strings.Builder
