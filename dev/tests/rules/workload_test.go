@@ -13,7 +13,7 @@ import (
 
 // The rules sum the native histograms of two replicas. In that sum, 1% of the periods need more
 // than 2^(15/16) cores, and all of those periods belong to the second replica. The value is the
-// middle of the bucket that ends at 2 cores. The recommended limit is therefore 2100m.
+// middle of the bucket that ends at 2 cores. No margin crosses a whole CPU, so the recommended limit is 2000m.
 func TestWorkloadLimitByNativeHistograms(t *testing.T) {
 	const load = `load 5m
   kernel_gossip_container_info{namespace="shop",pod="web-1",container="app",instance="node-1",workload="web",workload_kind="Deployment"} 1x40
@@ -42,7 +42,7 @@ func TestWorkloadLimitByNativeHistograms(t *testing.T) {
 		if at == end {
 			found := query(`workload:kernel_gossip_cpu_limit_advice_cores:max{change="raise"}`)
 			require.Len(t, found, 1)
-			assert.InDelta(t, 2.1, found[0].F, 1e-9)
+			assert.InDelta(t, 2, found[0].F, 1e-9)
 		}
 	}, workloadRules)
 }
