@@ -47,7 +47,8 @@ func TestContents(t *testing.T) {
 	assert.Equal(t, "kernel-gossip_1.2.3_arm64.deb", filepath.Base(file))
 	files := map[string]string{}
 	for line := range strings.Lines(output(t, "dpkg-deb", "--contents", file)) {
-		f := strings.Fields(line) // mode, owner, size, date, time, name
+		entry, _, _ := strings.Cut(line, " -> ") // A link ends with its target.
+		f := strings.Fields(entry)               // mode, owner, size, date, time, name
 		require.Len(t, f, 6)
 		assert.Equal(t, "root/root", f[1], f[5])
 		if !strings.HasSuffix(f[5], "/") {

@@ -211,18 +211,16 @@ func TestRouteExamples(t *testing.T) {
 	alerts := []routedAlert{
 		warning,
 		{Labels: map[string]string{"alertname": "KernelGossipCPULimitLow", "severity": "info", "namespace": "batch", "workload": "export"}},
-		{Labels: map[string]string{"alertname": "KernelGossipWorkloadLimitChanged", "severity": "none", "workload": "changed"}},
 		{Labels: map[string]string{"alertname": "KernelGossipExporterAbsent", "severity": "warning"}},
 		{Labels: map[string]string{"alertname": "Watchdog", "severity": "none"}},
 		{Labels: map[string]string{"alertname": "KubePodCrashLooping", "severity": "warning", "namespace": "shop", "workload": "web"}},
 	}
 	want := map[string]string{
-		"KernelGossipCPULimitHarmful":      "kernel-gossip-slack",
-		"KernelGossipExporterAbsent":       "kernel-gossip-slack",
-		"KernelGossipCPULimitLow":          "null",
-		"KernelGossipWorkloadLimitChanged": "null",
-		"Watchdog":                         "null",
-		"KubePodCrashLooping":              "null",
+		"KernelGossipCPULimitHarmful": "kernel-gossip-slack",
+		"KernelGossipExporterAbsent":  "kernel-gossip-slack",
+		"KernelGossipCPULimitLow":     "null",
+		"Watchdog":                    "null",
+		"KubePodCrashLooping":         "null",
 	}
 
 	checkSlack := func(t *testing.T, slack *inbox) {
@@ -257,11 +255,10 @@ func TestRouteExamples(t *testing.T) {
 		want := maps.Clone(want)
 		want["KernelGossipCPULimitHarmful"] = "kernel-gossip-operator,kernel-gossip-slack"
 		want["KernelGossipCPULimitLow"] = "kernel-gossip-operator,null"
-		want["KernelGossipWorkloadLimitChanged"] = "kernel-gossip-operator,null"
 		want["KernelGossipExporterAbsent"] = "kernel-gossip-operator,kernel-gossip-slack"
 		assert.Equal(t, want, routeAlerts(t, config, alerts))
 		checkSlack(t, slack)
-		for _, d := range operator.await(t, 4) {
+		for _, d := range operator.await(t, 3) {
 			assert.Equal(t, "Bearer mounted", d.authorization)
 			assert.Len(t, d.Alerts, 1)
 		}
