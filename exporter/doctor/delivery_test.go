@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -17,6 +18,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 )
 
+// uptimeComment precedes the uptime of an exporter in its test metrics.
+const uptimeComment = "# uptime "
+
 // examine runs the delivery checks against a fake exporter that serves metrics. If an operator URL
 // is given, examine checks the operator too.
 func examine(t *testing.T, metrics, operator string) map[string]finding {
@@ -24,6 +28,9 @@ func examine(t *testing.T, metrics, operator string) map[string]finding {
 	exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		assert.Equal(t, UserAgent, r.UserAgent())
 		assert.Equal(t, "/metrics", r.URL.Path)
+		_, uptime, _ := strings.Cut(metrics, uptimeComment)
+		uptime, _, _ = strings.Cut(uptime, "\n")
+		w.Header().Set(installation.UptimeHeader, cmp.Or(uptime, "0s"))
 		_, _ = io.WriteString(w, metrics)
 	}))
 	defer exporter.Close()
@@ -47,7 +54,7 @@ func TestExamineDelivery(t *testing.T) {
 		drops    = "kernel_gossip_whisper_events_dropped_total{reason=\"rejected\"} 3\n"
 		sends    = "kernel_gossip_whisper_queue_length 0\nkernel_gossip_whisper_events_total{result=\"delivered\"} 7\nkernel_gossip_whisper_events_total{result=\"superseded\"} 2\n"
 	)
-	up := func(d time.Duration) string { return build + processStart + " " + ago(d) + "\n" }
+	up := func(d time.Duration) string { return build + uptimeComment + d.String() + "\n" }
 	scraped := func(d time.Duration) string { return LastScrape + " " + ago(d) + "\n" }
 	for name, tc := range map[string]struct{ metrics, what, mark, how string }{
 		"scraped":                  {up(time.Hour) + scraped(20*time.Second), "scrapes", "ok", "the last scrape was 2"},
@@ -83,7 +90,6 @@ func TestASlowStartIsNoFailure(t *testing.T) {
 		exporter := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set(installation.UptimeHeader, uptime)
 			fmt.Fprintln(w, "kernel_gossip_exporter_build_info 1\nkernel_gossip_cpu_usage_seconds_total 1")
-			fmt.Fprintln(w, processStart, time.Now().Add(-10*time.Minute).Unix())
 		}))
 		t.Cleanup(exporter.Close)
 		c := Config{Address: exporter.Listener.Addr().String()}
@@ -168,7 +174,7 @@ func TestNoPrometheusIsNoFailure(t *testing.T) {
 	defer operator.Close()
 
 	hourAgo := time.Now().Add(-time.Hour).Unix()
-	metrics := fmt.Sprintf("kernel_gossip_exporter_build_info 1\n%s %d\n", processStart, hourAgo)
+	metrics := "kernel_gossip_exporter_build_info 1\n" + uptimeComment + "1h\n"
 	findings := examine(t, metrics, operator.URL)
 	for _, f := range findings {
 		assert.False(t, f.failed(), "%+v", f)

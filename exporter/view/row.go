@@ -184,13 +184,5 @@ func rankingOf(snap *sampler.Snapshot) *Ranking {
 	return r
 }
 
-// typedLimit formats a limit as in a manifest, such as "500m". It returns "" for nil.
-func typedLimit(cores *float64) string {
-	if cores == nil {
-		return ""
-	}
-	return Millicores(*cores)
-}
-
 // Millicores formats a CPU limit.
 func Millicores(cores float64) string { return limit.Format(cores) }

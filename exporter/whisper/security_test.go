@@ -92,7 +92,8 @@ func TestSeverity(t *testing.T) {
 	var got []int
 	seen := map[bpf.SecurityEvent]bool{}
 	for _, e := range bySeverity() {
-		got = append(got, slices.Index(ranks, advice.SecuritySeverity(e.String())))
+		signal := event.Signal{Head: event.Head{Type: event.TypeSecurityEvent}, Values: map[string]float64{e.String(): 1}}
+		got = append(got, slices.Index(ranks, advice.For(advice.Of(signal)).Severity))
 		seen[e] = true
 	}
 	assert.True(t, slices.IsSorted(got), "%v", got)

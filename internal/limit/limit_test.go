@@ -86,13 +86,6 @@ func TestNegligible(t *testing.T) {
 	assert.True(t, Negligible(0, 0), "idle")
 }
 
-func TestLargeShare(t *testing.T) {
-	assert.True(t, LargeShare(8.1, 16))
-	assert.False(t, LargeShare(8.1, 32))
-	assert.False(t, LargeShare(2.1, 2))
-	assert.False(t, LargeShare(30, 0))
-}
-
 func TestEstimate(t *testing.T) {
 	for name, c := range map[string]struct {
 		counters Counters

@@ -67,3 +67,6 @@ func removeLimit(f Finding, cores float64, peak *float64) Recommendation {
 
 	return Recommendation{Action: RemoveCPULimit, Confidence: Low, Reason: reason + " " + noFurtherAdviceNote}
 }
+
+// noFurtherAdviceNote is appended to recommendations to remove a CPU limit.
+const noFurtherAdviceNote = "kernel-gossip gives no CPU limit advice for a container without a limit."

@@ -261,13 +261,6 @@ func Stopped(e *v1alpha1.Evidence) float64 {
 	return min(share, secondsPerSecond.Or(share))
 }
 
-// Disk returns the percentage of the time in which a pod waited for a disk, or 0 if that was not
-// measured. The result excludes the time spent reading back pages that were evicted for lack of
-// memory.
-func Disk(values map[string]float64) float64 {
-	return evidence.DecodeWindow(values).DiskWaitPercent().Or(0)
-}
-
 // Unmeasured lists the kinds of delay that were not measured. The result cpu is true if the list
 // includes throttling or waiting for a CPU. In that case, the application may not be at fault even
 // if no cause is found.

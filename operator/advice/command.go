@@ -9,6 +9,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
 // Resources are the values that the API server checks when it validates a new CPU limit.
@@ -83,4 +84,9 @@ func resizeCommand(f Finding, milli int64) string {
 	}
 
 	return r.withLimit(f.ContainerName, milli).ResizeCommand(f.Namespace, f.PodName)
+}
+
+// fillsNode reports whether a limit in cores would make a Guaranteed pod request all CPUs of its node.
+func fillsNode(e *v1alpha1.Evidence, cores float64) bool {
+	return e.QOSClass == "Guaranteed" && e.NodeCPUs != nil && cores >= float64(*e.NodeCPUs)
 }

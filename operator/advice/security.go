@@ -69,14 +69,6 @@ func securityKinds() map[string]securityKind {
 
 func rank(s Severity) int { return slices.Index([]Severity{Info, Warning, Critical}, s) }
 
-// SecuritySeverity returns the severity of the named event. Unknown events are a Warning.
-func SecuritySeverity(event string) Severity {
-	if k, ok := securityKinds()[event]; ok {
-		return k.severity
-	}
-	return Warning
-}
-
 // security interprets the evidence of security_event (see event.SecurityEvent).
 // The most severe event determines the severity.
 func security(f Finding) Advice {

@@ -68,6 +68,6 @@ func TestEveryKindIsBounded(t *testing.T) {
 	a := adviceOn(event.Signal{Head: event.Head{Type: event.TypeSecurityEvent}, Values: all, Process: &event.Process{Event: "mount"}})
 	assert.LessOrEqual(t, len(a.Insights), 16)
 	assert.LessOrEqual(t, len(a.Recommendations), 16)
-	assert.Equal(t, Critical, SecuritySeverity("module_load"))
-	assert.Equal(t, Warning, SecuritySeverity("shell_exec"))
+	assert.Equal(t, Critical, securityKinds()["module_load"].severity)
+	assert.Equal(t, Warning, securityKinds()["setns"].severity)
 }

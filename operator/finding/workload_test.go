@@ -9,6 +9,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -60,15 +61,19 @@ func TestOnlyThrottlingWaitsForPrometheus(t *testing.T) {
 	restart := restartedAt(recommendedCores, throttledPercent, waitedPercent)
 	now := reportedAt.Add(3 * time.Minute)
 
-	assert.Equal(t, 7*time.Minute, Retention{Polled: true}.Wait(limitsOf(throttling), now))
-	assert.Zero(t, Retention{}.Wait(limitsOf(throttling), now), "there is no Prometheus to wait for")
-	assert.Zero(t, Retention{Polled: true}.Wait(limitsOf(throttling, restart), now), "a restart can't wait")
+	assert.Equal(t, 7*time.Minute, verdict.Wait(observePods(limitsOf(throttling)), now))
+	assert.Zero(t, verdict.Wait(observePods(limitsOf(throttling, restart)), now), "a restart can't wait")
 }
 
 func TestAFindingOutlastsItsPods(t *testing.T) {
 	for kind, want := range map[string]v1alpha1.Phase{"Deployment": v1alpha1.Resolved, "CronJob": v1alpha1.Active} {
 		ended := workload.Report{Namespace: "shop", Kind: kind, Name: "web", Container: "app", FromPods: true}
-		r, _ := FromPods(ended, limitsOf(throttledAt(0.2, 1.1)), nil)
+		o := observePods(limitsOf(throttledAt(0.2, 1.1)))
+		r := ended
+		r.Firing = true
+		r.Finding = o.Finding
+		r.Started = o.Since.Time
+		r.Evidence = o.Evidence
 		w, _ := workload.Merge(nil, workload.Template{}, r, reportedAt)
 		after := func(d time.Duration, limit float64) v1alpha1.Phase {
 			next, _ := workload.Merge(w, workload.Template{CPULimitCores: &limit}, ended, reportedAt.Add(d))
@@ -79,4 +84,12 @@ func TestAFindingOutlastsItsPods(t *testing.T) {
 		assert.Equal(t, v1alpha1.Resolved, after(time.Minute, 1.1), kind)
 		assert.Zero(t, Retention{AlertSilence: time.Hour}.SilentAt(w), "no alert has to repeat it")
 	}
+}
+
+func observePods(pods []PodLimit) v1alpha1.Observation {
+	var all []v1alpha1.Observation
+	for _, p := range pods {
+		all = append(all, verdict.ObservePod(p.Whisper, p.Limit))
+	}
+	return verdict.MergePods(all)
 }

@@ -2,7 +2,6 @@ package summary
 
 import (
 	"fmt"
-	"slices"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -10,18 +9,6 @@ import (
 // steadyMarginPercent is the threshold for a trend, in percentage points. The share of throttled periods must
 // change by more than this value to count as rising or falling.
 const steadyMarginPercent = 10
-
-// Preferred returns the fixes that a finding recommends ahead of a new CPU limit, such as running
-// fewer threads.
-//
-// Deprecated: Only the findings of earlier releases have such fixes.
-func Preferred(all []v1alpha1.Recommendation) []v1alpha1.Recommendation {
-	limitIndex := slices.IndexFunc(all, v1alpha1.Recommendation.SetsCPULimit)
-	if limitIndex > 0 && all[0].Action == "reduce_parallelism" {
-		return all[:limitIndex]
-	}
-	return nil
-}
 
 // Trend compares the pods' throttling in the last minute with the workload's throttling in the last
 // hour. It returns "rising", "steady" or "falling", or "" if the trend is unknown.

@@ -107,18 +107,3 @@ func (r Report) receivedAt(now time.Time) verdict.Report {
 func IsMeasured(w *v1alpha1.WorkloadWhisper) bool {
 	return w.Status.Reason() == v1alpha1.ReasonMeasured
 }
-
-// IsFromPods reports whether w is active and based on the findings of its pods. w may be nil.
-func IsFromPods(w *v1alpha1.WorkloadWhisper) bool { return verdict.IsFromPods(w) }
-
-// Yields reports whether a finding is based on another source that takes precedence over the report.
-//
-// Deprecated: Pass every report to [Merge], which keeps the reports of all sources.
-func (r Report) Yields(w *v1alpha1.WorkloadWhisper) bool {
-	basis, active := verdict.Basis(w)
-	o := r.receivedAt(r.Started).Observation
-	if !active || r.Finding == "" || basis.Source == o.Source {
-		return false
-	}
-	return !r.Firing || verdict.Precedence(basis, o) < 0
-}

@@ -104,7 +104,7 @@ func (x *recommender) inheritsLimit() bool {
 // and returns false.
 func (x *recommender) recommendCPULimit(d limit.Decision) (change.Plan, bool) {
 	e := x.evidence
-	estimate := max(d.Millicores, limit.Millicores(x.template.CPU.Least))
+	estimate := d.Millicores
 	templateLimit, _ := x.planner.Present(cpu)
 	running := templateLimit
 	if e.CPULimitCores != nil {

@@ -20,9 +20,6 @@ func (x *recommender) neededRequest(newLimit int64) (need int64, reason string) 
 	}
 
 	need = min(limit.Millicores(limit.Round(*e.NeededCPURequestCores)), newLimit)
-	if most := x.template.CPU.MostRequest; most > 0 {
-		need = min(need, limit.Millicores(most))
-	}
 
 	_, present := x.planner.Present(cpu)
 	reason = "This request covers the busiest ten minutes of any replica."

@@ -18,19 +18,19 @@ func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
 		room   = "Each pod then needs 1200m of CPU on its node, and kernel-gossip did not check the nodes."
 	)
 	for name, c := range map[string]struct {
-		template            Template
+		cluster             inCluster
 		first, second, says string
 	}{
-		"no constraint":                {Template{Guaranteed: true}, kept, raised, room},
-		"an autoscaler":                {Template{Guaranteed: true, Autoscalers: []Autoscaler{{"web", 60}}}, kept, raised, "a target of 25% instead of 60%"},
-		"managed by a tool":            {template: Template{Guaranteed: true, Source: "Argo CD"}, says: "add --no-keep-request"},
-		"a LimitRange allows the gap":  {Template{Guaranteed: true, CPU: Allowed{Ratio: 3}}, kept, raised, room},
-		"a LimitRange forbids the gap": {template: Template{Guaranteed: true, CPU: Allowed{Ratio: 2}}, first: raised},
+		"no constraint":                {inCluster{isGuaranteed: true}, kept, raised, room},
+		"an autoscaler":                {inCluster{isGuaranteed: true, targetPercent: 60}, kept, raised, "a target of 25% instead of 60%"},
+		"managed by a tool":            {cluster: inCluster{isGuaranteed: true, manager: argoCD}, says: "add --no-keep-request"},
+		"a LimitRange allows the gap":  {inCluster{isGuaranteed: true, maxRatio: 3}, kept, raised, room},
+		"a LimitRange forbids the gap": {cluster: inCluster{isGuaranteed: true, maxRatio: 2}, first: raised},
 		"Burstable":                    {first: kept},
 	} {
 		t.Run(name, func(t *testing.T) {
 			report := low(t)
-			w, _ := Merge(nil, c.template, report, noon())
+			w := c.cluster.merge(report)
 			r := w.Status.Recommendations[0]
 			second := ptr.Deref(r.StayGuaranteed, v1alpha1.StayGuaranteed{})
 
@@ -40,7 +40,7 @@ func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
 			assert.Equal(t, c.first == raised, strings.Contains(r.Warnings, room), r.Warnings)
 
 			report.Unverified = true
-			w, _ = Merge(nil, c.template, report, noon())
+			w = c.cluster.merge(report)
 			r = w.Status.Recommendations[0]
 			assert.Empty(t, r.Command+r.SourceCommand+ptr.Deref(r.StayGuaranteed, v1alpha1.StayGuaranteed{}).Command)
 		})
@@ -48,7 +48,7 @@ func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
 }
 
 func TestTheCommandForTheLimitRaisesTheRequestOnlyAsFarAsItMust(t *testing.T) {
-	w, _ := Merge(nil, Template{CPU: Allowed{Ratio: 4}}, low(t), noon())
+	w := inCluster{maxRatio: 4}.merge(low(t))
 
 	all := w.Status.Recommendations
 	require.Len(t, all, 2)

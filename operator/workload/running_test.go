@@ -12,14 +12,14 @@ func TestALongStartGetsTheRunningLimitAsAnAlternative(t *testing.T) {
 	const set = "kubectl set resources deployment/web -n shop -c app --limits=cpu=700m"
 
 	for name, c := range map[string]struct {
-		template Template
+		cluster  inCluster
 		change   func(*Report)
 		commands []string
 	}{
 		"a large JVM":                              {commands: []string{set}},
-		"a Guaranteed pod":                         {template: Template{Guaranteed: true}, commands: []string{set}},
-		"a workload from Git":                      {template: Template{Source: "Argo CD"}, commands: []string{""}},
-		"the autoscaler would need another target": {template: Template{Guaranteed: true, CPU: Allowed{Ratio: 1}, Autoscalers: []Autoscaler{{"web", 80}}}},
+		"a Guaranteed pod":                         {cluster: inCluster{isGuaranteed: true}, commands: []string{set}},
+		"a workload from Git":                      {cluster: inCluster{manager: argoCD}, commands: []string{""}},
+		"the autoscaler would need another target": {cluster: inCluster{isGuaranteed: true, maxRatio: 1, targetPercent: 80}},
 		"the start needs little more":              {change: func(r *Report) { r.Evidence.RunningCPULimitCores = new(0.9) }},
 		"the current limit is enough to run":       {change: func(r *Report) { r.Evidence.RunningCPULimitCores = new(0.4) }},
 		"the start caused a restart":               {change: func(r *Report) { r.Evidence.Restarts = new(int64(1)) }},
@@ -32,7 +32,7 @@ func TestALongStartGetsTheRunningLimitAsAnAlternative(t *testing.T) {
 			c.change(&report)
 		}
 
-		w, _ := Merge(nil, c.template, report, noon())
+		w := c.cluster.merge(report)
 
 		var commands []string
 		for _, r := range w.Status.Recommendations {

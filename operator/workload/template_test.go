@@ -7,36 +7,36 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 )
 
-// The exported fields of Template restrict the advice. The tests in package store cover templates
-// that are read from a cluster.
+// The tests in package store also cover how these objects are read.
 func TestAdviceThatCanBeFollowed(t *testing.T) {
 	const set = "kubectl set resources deployment/web -n shop -c app --limits=cpu="
-	plain, _ := Merge(nil, Template{}, low(t), noon())
+	plain := inCluster{}.merge(low(t))
 	for name, c := range map[string]struct {
-		template       Template
+		cluster        inCluster
 		value, command string
 		reason         string // the expected suffix of the reason; empty if nothing is appended
 		patch          bool
 	}{
-		"nothing in the way": {Template{}, "1200m", set + "1200m", "", true},
-		"a container that is not in the template": {Template{Lacks: true}, "1200m", "",
+		"nothing in the way": {inCluster{}, "1200m", set + "1200m", "", true},
+		"a container that is not in the template": {inCluster{lacksContainer: true}, "1200m", "",
 			"The template of Deployment web has no container app, so the container was either injected by a webhook or renamed.", false},
-		"a workload of an operator": {Template{Controller: "Prometheus k8s"}, "1200m", "",
+		"a workload of an operator": {inCluster{manager: owner.Manager{Tool: owner.Controller, Kind: "Prometheus k8s"}}, "1200m", "",
 			"Deployment web is generated from Prometheus k8s. Make the change there.", false},
-		"a workload from Git": {Template{Source: "Argo CD (Application shop)"}, "1200m", "",
+		"a workload from Git": {inCluster{manager: argoCD}, "1200m", "",
 			"`kubectl gossip fix deployment/web -n shop -c app PATH` finds the value and prints the diff.", true},
-		"a VerticalPodAutoscaler of limits": {Template{Vertical: &VerticalAutoscaler{"web", true}}, "1200m", "",
+		"a VerticalPodAutoscaler of limits": {inCluster{vertical: &podtemplate.VerticalAutoscaler{Name: "web", Resource: cpu, Limits: true}}, "1200m", "",
 			"First set its controlledValues to RequestsOnly.", false},
-		"a VerticalPodAutoscaler of requests":       {Template{Vertical: &VerticalAutoscaler{"web", false}}, "1200m", set + "1200m", "", true},
-		"a LimitRange":                              {Template{CPU: Allowed{Most: 1, By: "LimitRange small"}}, "1000m", set + "1000m", "LimitRange small allows at most 1000m of CPU for container app. The closest allowed value is 1000m instead of 1200m.", true},
-		"a full ResourceQuota":                      {Template{CPU: Allowed{Most: 0.5, By: "ResourceQuota all"}}, "1200m", "", "ResourceQuota all allows at most 500m of CPU for container app. Change ResourceQuota all first.", false},
-		"a LimitRange for the ratio to requests":    {Template{CPU: Allowed{Ratio: 4}}, "1200m", set + "1200m --requests=cpu=300m", "The workload will reserve 0.5 more cores in total, for 10 pods. " + change.NeedsRoom(cpu, 300), true},
-		"a LimitRange with a higher limit at least": {Template{CPU: Allowed{Least: 2}}, "2000m", set + "2000m", "", true},
+		"a VerticalPodAutoscaler of requests":    {inCluster{vertical: &podtemplate.VerticalAutoscaler{Name: "web", Resource: cpu, Limits: false}}, "1200m", set + "1200m", "", true},
+		"a LimitRange":                           {inCluster{maxCores: 1}, "1000m", set + "1000m", "LimitRange small allows at most 1000m of CPU for container app. The closest allowed value is 1000m instead of 1200m. The request stays, so no more CPU is reserved.", true},
+		"a LimitRange at the current limit":      {inCluster{maxCores: 0.5}, "1200m", "", "LimitRange small allows at most 500m of CPU for container app. Change LimitRange small first.", false},
+		"a LimitRange for the ratio to requests": {inCluster{maxRatio: 4}, "1200m", set + "1200m --requests=cpu=300m", "The workload will reserve 0.5 more cores in total, for 10 pods. " + change.NeedsRoom(cpu, 300), true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, _ := Merge(nil, c.template, low(t), noon())
+			w := c.cluster.merge(low(t))
 			r := w.Status.Recommendations[0]
 			assert.Equal(t, []any{c.value, c.command, c.patch}, []any{r.SuggestedValue, r.Command, w.Status.Patch != ""})
 			assert.Contains(t, r.Reason+"$", cmp.Or(c.reason, plain.Status.Recommendations[0].Reason)+"$")
@@ -53,7 +53,7 @@ func TestAdviceThatCanBeFollowed(t *testing.T) {
 	assert.Contains(t, w.Status.Recommendations[0].Reason, "kubectl can't set the resources of Rollout web. Make the change in its manifest")
 	r = low(t)
 	r.Container = "istio-proxy"
-	w, _ = Merge(nil, Template{Lacks: true}, r, noon())
+	w = inCluster{lacksContainer: true}.merge(r)
 	assert.Contains(t, w.Status.Recommendations[0].Reason, "annotation sidecar.istio.io/proxyCPULimit")
 }
 

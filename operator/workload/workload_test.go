@@ -56,7 +56,7 @@ func TestAMissingThrottleRatioStaysUnknown(t *testing.T) {
 }
 
 func TestALimitThatIsTooLow(t *testing.T) {
-	w, _ := Merge(nil, Template{Autoscalers: []Autoscaler{{"web", 80}}}, low(t), noon())
+	w := inCluster{targetPercent: 80}.merge(low(t))
 	assert.Equal(t, "deployment.web.app", w.Name)
 	assert.Equal(t, v1alpha1.Active, w.Status.Phase)
 	assert.Equal(t, []string{"Throttled in 19.2% of periods of 10 replicas within the last hour at a CPU limit of 500m; the worst replica, web-7d4b9c-x2x4q, was throttled in 61.0%",
@@ -64,7 +64,7 @@ func TestALimitThatIsTooLow(t *testing.T) {
 	require.Len(t, w.Status.Recommendations, 3)
 	r := w.Status.Recommendations[0]
 	assert.Equal(t, "1200m", r.SuggestedValue)
-	assert.Equal(t, "This limit is expected to be enough for the load so far. If thread pools are sized from the CPU limit, they and their memory may grow.", r.Reason)
+	assert.Equal(t, "This limit is expected to be enough for the load so far. If thread pools are sized from the CPU limit, they and their memory may grow. The request stays, so no more CPU is reserved.", r.Reason)
 	assert.Equal(t, "kubectl set resources deployment/web -n shop -c app --limits=cpu=1200m", r.Command)
 	assert.Equal(t, `apiVersion: apps/v1
 kind: Deployment
@@ -87,18 +87,18 @@ spec:
 
 func TestRequestsOfATemplate(t *testing.T) {
 	for name, c := range map[string]struct {
-		change          func(*Report, *Template)
+		change          func(*Report, *inCluster)
 		command, inFile string
 	}{
-		"Guaranteed":      {func(_ *Report, t *Template) { t.Guaranteed = true }, "deployment/web -n shop -c app --limits=cpu=1200m", "becomes Burstable"},
-		"a sidecar":       {func(_ *Report, t *Template) { t.Sidecar = true }, "-c app --limits=cpu=1200m", "      initContainers:\n      - name: app"},
-		"a request above": {func(r *Report, _ *Template) { *r.Evidence.CPURequestCores = 3 }, "--limits=cpu=1200m --requests=cpu=1200m", "requests:\n            cpu: 1200m"},
-		"a CronJob":       {func(r *Report, _ *Template) { r.Kind = "CronJob" }, "cronjob/web", "spec:\n  jobTemplate:\n    spec:\n      template:\n        spec:\n          containers"},
+		"Guaranteed":      {func(_ *Report, t *inCluster) { t.isGuaranteed = true }, "deployment/web -n shop -c app --limits=cpu=1200m", "becomes Burstable"},
+		"a sidecar":       {func(_ *Report, t *inCluster) { t.isSidecar = true }, "-c app --limits=cpu=1200m", "      initContainers:\n      - name: app"},
+		"a request above": {func(r *Report, _ *inCluster) { *r.Evidence.CPURequestCores = 3 }, "--limits=cpu=1200m --requests=cpu=1200m", "requests:\n            cpu: 1200m"},
+		"a CronJob":       {func(r *Report, _ *inCluster) { r.Kind = "CronJob" }, "cronjob/web", "spec:\n  jobTemplate:\n    spec:\n      template:\n        spec:\n          containers"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, template := low(t), Template{}
-			c.change(&r, &template)
-			w, _ := Merge(nil, template, r, noon())
+			r, cluster := low(t), inCluster{}
+			c.change(&r, &cluster)
+			w := cluster.merge(r)
 			assert.Contains(t, w.Status.Recommendations[0].Command, c.command)
 			assert.Contains(t, w.Status.Patch, c.inFile)
 		})
@@ -113,19 +113,19 @@ func TestRequestsOfATemplate(t *testing.T) {
 func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 	const mib = 1 << 20
 	for name, c := range map[string]struct {
-		template               Template
+		cluster                inCluster
 		limit, request         float64 // current values in MiB
 		held                   float64
 		wantLimit, wantRequest string
 	}{
-		"what the runtime needs":   {Template{}, 64, 64, 3, "", "--requests=memory=15Mi"},
-		"the floor":                {Template{MemoryFloorBytes: 32 * mib}, 64, 0, 3, "", "--requests=memory=32Mi"},
-		"the working set":          {Template{}, 1000, 1000, 300, "", "--requests=memory=312Mi"},
-		"Guaranteed":               {Template{Guaranteed: true}, 64, 64, 3, "", ""},
-		"only the request":         {Template{}, 400, 400, 300, "", "--requests=memory=312Mi"},
-		"nothing":                  {Template{}, 56, 52, 40, "", ""},
-		"a request that is enough": {Template{}, 15, 8, 3, "", ""},
-		"a limit that is too low":  {Template{}, 64, 60, 70, "--limits=memory=84Mi", "--limits=memory=84Mi --requests=memory=82Mi"},
+		"what the runtime needs":   {inCluster{}, 64, 64, 3, "", "--requests=memory=15Mi"},
+		"the floor":                {inCluster{memoryFloorBytes: 32 * mib}, 64, 0, 3, "", "--requests=memory=32Mi"},
+		"the working set":          {inCluster{}, 1000, 1000, 300, "", "--requests=memory=312Mi"},
+		"Guaranteed":               {inCluster{isGuaranteed: true}, 64, 64, 3, "", ""},
+		"only the request":         {inCluster{}, 400, 400, 300, "", "--requests=memory=312Mi"},
+		"nothing":                  {inCluster{}, 56, 52, 40, "", ""},
+		"a request that is enough": {inCluster{}, 15, 8, 3, "", ""},
+		"a limit that is too low":  {inCluster{}, 64, 60, 70, "--limits=memory=84Mi", "--limits=memory=84Mi --requests=memory=82Mi"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := low(t)
@@ -136,7 +136,7 @@ func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 				e.MemoryRequestBytes = new(c.request * mib)
 			}
 			e.NeededMemoryLimitBytes, e.NeededMemoryRequestBytes = new(1.2*c.held*mib), new(c.held*mib)
-			w, _ := Merge(nil, c.template, r, noon())
+			w := c.cluster.merge(r)
 			assert.NotContains(t, w.Status.Recommendations[0].Command+w.Status.Patch, "memory")
 			commands := map[string]string{}
 			for _, r := range w.Status.Recommendations {

@@ -19,6 +19,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -239,7 +240,7 @@ func TestCrashLoopWithPrometheus(t *testing.T) {
 		Finding: v1alpha1.LimitUntold, Firing: true, Evidence: v1alpha1.WorkloadEvidence{ThrottlePercentage: new(90.0), CPULimitCores: new(0.06)},
 	}
 	require.NoError(t, findings.AcceptWorkload(t.Context(), r))
-	assert.True(t, workload.IsFromPods(b.awaitWorkload(t, "shop", webApp, recommends("1100m"))), "a report without a limit replaces nothing")
+	assert.True(t, verdict.IsFromPods(b.awaitWorkload(t, "shop", webApp, recommends("1100m"))), "a report without a limit replaces nothing")
 
 	r.Evidence.NextCPULimitCores = new(1.2)
 	require.NoError(t, findings.AcceptWorkload(t.Context(), r))
