@@ -229,3 +229,6 @@ func partOf(field string, part, whole *uint64) error {
 	}
 	return nil
 }
+
+// HookAction begins the action of a Step that is an OCI hook. The name of the program follows.
+const HookAction = "hook "

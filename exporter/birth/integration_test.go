@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"k8s.io/utils/ptr"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
@@ -303,6 +304,27 @@ func TestBirthWithFirewallRules(t *testing.T) {
 	require.NotNil(t, e.Network)
 	require.NotNil(t, e.Network.FirewallRules)
 	assert.EqualValues(t, rules+1, *e.Network.FirewallRules)
+}
+
+func TestBirthWithASlowHook(t *testing.T) {
+	const sleepMs = 1000
+
+	id := "hook-" + strconv.Itoa(os.Getpid())
+	dir := bundle(t, func(config object) {
+		config["hooks"] = object{"createRuntime": []object{{
+			"path": "/bin/sh", "args": []string{"sh", "-c", "exec sleep 1"}, "env": []string{"PATH=" + os.Getenv("PATH")},
+		}}}
+	})
+	certificateOf := followBirths(t, nil, discard)
+	require.NoError(t, run(dir, "runc", "run", id))
+
+	took := map[string]float64{}
+	for _, s := range certificateOf(id).Timeline {
+		took[s.Action] += ptr.Deref(s.DurationMs, 0)
+	}
+	assert.GreaterOrEqual(t, took["hook sh"], float64(sleepMs), "%v", took)
+	assert.NotContains(t, took, "hook sleep", "the process is one hook")
+	assert.LessOrEqual(t, took["mounts"]+took["hook sh"], took["runc run"], "the hook's time is not charged to the mounts")
 }
 
 func TestBirthThatFails(t *testing.T) {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 // timeline sets the steps and the durations of the stages.
@@ -18,6 +20,8 @@ func (a *Assembler) timeline(b *birth, members []*image, c *Certificate) {
 			c.Stages[StagePrepare] = append(c.Stages[StagePrepare], members[0].begin-b.cgroupMade)
 		}
 	}
+	hooks := a.listHooks(members)
+	steps = append(steps, hooks...)
 	var networkBegin, networkEnd time.Duration
 	for _, i := range members {
 		container, _ := a.owner(i)
@@ -36,7 +40,7 @@ func (a *Assembler) timeline(b *birth, members []*image, c *Certificate) {
 		}
 		mounts := Step{Offset: i.firstMount, Action: "mounts", Details: fmt.Sprintf("%d, by %s", i.mounts, i.role)}
 		if i.command.verb != "shim" { // a shim's mounts are far apart, so their time span means nothing
-			mounts.Duration = i.lastMount - i.firstMount
+			mounts.Duration = i.lastMount - i.firstMount - timeInHooks(hooks, container, i.firstMount, i.lastMount)
 		}
 		for _, s := range []Step{
 			{Offset: i.unshared, Action: "new namespaces", Details: namespacesOf(i.unsharedKinds)},
@@ -81,6 +85,50 @@ func (a *Assembler) timeline(b *birth, members []*image, c *Certificate) {
 		steps[i].Offset -= b.begin
 	}
 	c.Steps = steps
+}
+
+// listHooks returns a step for each OCI hook. A hook lasts until its process ends, even if that process executes other programs.
+func (a *Assembler) listHooks(members []*image) (hooks []Step) {
+	for _, i := range members {
+		if !i.isHook() {
+			continue
+		}
+
+		end := i.end
+		for _, later := range members {
+			if later.pid == i.pid {
+				end = max(end, later.end)
+			}
+		}
+
+		container, _ := a.owner(i)
+		hooks = append(hooks, Step{Offset: i.begin, Duration: max(0, end-i.begin), Actor: ActorRuntime, Action: event.HookAction + i.role, Container: container})
+	}
+	return hooks
+}
+
+// isHook reports whether an OCI runtime has executed a program that is neither a part of the runtime nor the entrypoint.
+func (i *image) isHook() bool {
+	mapsIDs := i.role == "newuidmap" || i.role == "newgidmap"
+	if !i.executed || i.entrypoint || i.command.verb != "" || mapsIDs {
+		return false
+	}
+
+	caller := i.before
+	for caller != nil && !caller.executed {
+		caller = caller.before
+	}
+	return caller != nil && caller.command.makesContainer() && caller.command.verb != "shim"
+}
+
+// timeInHooks returns how long a container's hooks ran between two times. The runtime waits for them between its mounts.
+func timeInHooks(hooks []Step, container string, from, to time.Duration) (sum time.Duration) {
+	for _, h := range hooks {
+		if h.Container == container && h.Offset > from { // A hook that began earlier has made these mounts itself.
+			sum += max(0, min(to-h.Offset, h.Duration))
+		}
+	}
+	return sum
 }
 
 func namespacesOf(flags uint32) string {

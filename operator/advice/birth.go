@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
@@ -19,6 +21,7 @@ const SlowBirth = 30 * time.Second
 const (
 	unseenShare   = 0.25 // A gap between stages is reported if it takes at least this share of the start.
 	wholeShare    = 0.9  // A stage with at least this share spans nearly the whole start.
+	minorShare    = 0.1  // A stage with less than this share does not explain a stage that spans the start.
 	unseenAtLeast = 200 * time.Millisecond
 	waitAtLeast   = 2 * time.Second // Shorter waits are noise, because the API server's timestamps have whole seconds.
 	mostFailures  = 8               // maximum number of failed containers that are listed
@@ -141,12 +144,12 @@ func measured(s event.Step) bool { return s.PrecisionMs == nil && s.TimestampMs 
 
 // longest returns the longest stage that was measured in the kernel. Time after the end of the
 // pod's start does not count. Some stages, such as "runc run", span nearly the whole start and
-// contain other stages. Such a stage is returned only if no other stage qualifies.
+// contain other stages. Such a stage is returned only if all other stages are minor.
 func longest(c *event.Birth) (event.Step, bool) {
 	total := event.Milliseconds(c.Duration())
 	var most, whole event.Step
 	for _, s := range c.Timeline {
-		if !measured(s) || s.DurationMs == nil {
+		if !measured(s) || s.DurationMs == nil || waitsForHook(c, s) {
 			continue
 		}
 		took := min(*s.DurationMs, total-s.TimestampMs)
@@ -160,10 +163,20 @@ func longest(c *event.Birth) (event.Step, bool) {
 			*best = s
 		}
 	}
-	if most.DurationMs == nil {
+	if whole.DurationMs != nil && ptr.Deref(most.DurationMs, 0) < minorShare*total {
 		most = whole
 	}
 	return most, most.DurationMs != nil
+}
+
+// waitsForHook reports whether one hook took most of a stage, such as "runc create". The stage must have a duration.
+func waitsForHook(c *event.Birth, s event.Step) bool {
+	return slices.ContainsFunc(c.Timeline, func(hook event.Step) bool {
+		beginsInside := hook.TimestampMs > s.TimestampMs && hook.TimestampMs < s.TimestampMs+*s.DurationMs
+		isOwnHook := strings.HasPrefix(hook.Action, event.HookAction) && hook.Container == s.Container
+
+		return isOwnHook && beginsInside && ptr.Deref(hook.DurationMs, 0) > *s.DurationMs/2
+	})
 }
 
 // unseen returns the longest gap between two stages of the start.

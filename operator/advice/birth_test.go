@@ -114,6 +114,22 @@ func TestLongestStage(t *testing.T) {
 	assert.Empty(t, LongestStage(&event.Birth{}))
 }
 
+func TestLongestStageWithinTheRuntime(t *testing.T) {
+	for want, inner := range map[string]event.Step{
+		"hook sleep, 3s":    {TimestampMs: 100, DurationMs: new(3000.0), Action: "hook sleep"},
+		"runc create, 3.2s": {TimestampMs: 100, DurationMs: new(20.0), Action: "hook sleep"},
+	} {
+		for _, totalMs := range []uint64{3300, 5000} {
+			birth := &event.Birth{DurationNs: totalMs * 1e6, Timeline: []event.Step{
+				{TimestampMs: 0, DurationMs: new(3200.0), Action: "runc create"},
+				inner,
+				{TimestampMs: 3250, DurationMs: new(0.3), Action: "entrypoint"},
+			}}
+			assert.Equal(t, want, LongestStage(birth), "of %d ms", totalMs)
+		}
+	}
+}
+
 // Every accepted event yields insights that fit into the object.
 func TestBirthInsightsAreBounded(t *testing.T) {
 	c := &event.Birth{Failed: true, Complete: new(false), Failure: strings.Repeat("é", event.MaxDetailsBytes/2)}
