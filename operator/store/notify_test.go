@@ -73,6 +73,14 @@ func TestAnActiveWhisper(t *testing.T) {
 	assert.Equal(t, podReference("shop", "web-0", "p"), r.regarding[0])
 }
 
+func TestAWorkloadsEventStatesItsActionInWords(t *testing.T) {
+	w := &v1alpha1.WorkloadWhisper{Spec: v1alpha1.WorkloadWhisperSpec{Finding: v1alpha1.LimitUntold, Severity: "info", Insights: []string{"Work queues"}}}
+	w.Status.Recommendations = []v1alpha1.Recommendation{{Action: "raise_and_remeasure", SuggestedValue: "300m"}}
+
+	_, noted, _ := recorded(t, func(a *Recorder) { a.Changed(t.Context(), w) })
+	assert.Equal(t, []string{"Normal LimitUntold Work queues; Set the CPU limit to 300m"}, noted)
+}
+
 func TestResolvedWhisper(t *testing.T) {
 	w := whisper()
 	w.Status.Phase = v1alpha1.Resolved
