@@ -56,7 +56,7 @@ func TestPrintedCommands(t *testing.T) {
 				p.Spec.InitContainers, p.Spec.Containers = []corev1.Container{app}, []corev1.Container{{Name: "main", Image: "app"}}
 			}
 			require.NoError(t, b.api.Create(t.Context(), p))
-			want := int64(3200) // as limit.Counters estimates without throttled seconds
+			want := int64(2000) // Without throttled seconds, the estimate stops at the next whole CPU.
 			// An alert does not carry the QoS class.
 			o.alert(t, fmt.Sprintf(`"alertname":"KernelGossipMetricsLie","namespace":%q,"pod":%q,"container":"app"`, ns, name),
 				`"throttle_percentage":"50","limit_cores":"1"`)

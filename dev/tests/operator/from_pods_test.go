@@ -207,8 +207,8 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 			ThrottlePercentage: 100, CPULimit: new(0.1), ActualCPUUsage: new(0.1), PeriodSeconds: 3, ThrottleNs: new(uint64(2.7e9)), Prediction: &event.Prediction{Outcome: event.OutcomeTooShort},
 		}
 		o.send(t, e)
-		w := b.awaitWorkload(t, "cron", "cronjob.report.app", recommends("1100m"))
-		assert.Equal(t, "kubectl set resources cronjob/report -n cron -c app --limits=cpu=1100m", v1alpha1.ForCPULimit(w.Status.Recommendations).Command)
+		w := b.awaitWorkload(t, "cron", "cronjob.report.app", recommends("1000m"))
+		assert.Equal(t, "kubectl set resources cronjob/report -n cron -c app --limits=cpu=1000m", v1alpha1.ForCPULimit(w.Status.Recommendations).Command)
 	})
 
 	t.Run("a pod that belongs to another workload has no say", func(t *testing.T) {
