@@ -10,14 +10,16 @@ import (
 	"time"
 
 	"github.com/cilium/ebpf"
+	"github.com/cilium/ebpf/btf"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
 // The bounds of the maps' memory, as docs/development/benchmarks.md states them.
 const (
-	fixedMiB  = 26
-	perCPUMiB = 0.33
+	fixedMiB        = 23.5 // without the ring buffer
+	preallocatedMiB = 6.5  // more before Linux 6.4
+	perCPUMiB       = 0.33
 )
 
 // productionConfig counts as many system calls as the exporter's default profile.
@@ -61,11 +63,15 @@ func TestMemoryOfAllProbes(t *testing.T) {
 	defer func() { assert.NoError(t, tracer.Close()) }()
 	cpus, err := ebpf.PossibleCPU()
 	require.NoError(t, err)
+	bound := fixedMiB + float64(ringBytes(cpus)>>20) + perCPUMiB*float64(cpus)
+	if !storageIsSafe(btf.NewCache()) {
+		bound += preallocatedMiB
+	}
 	var mib float64
 	assert.EventuallyWithT(t, func(c *assert.CollectT) { // the kernel frees the verifier's memory with a delay
 		after, _ := kernels()
 		mib = (after - before) / (1 << 20)
-		assert.LessOrEqual(c, mib, fixedMiB+perCPUMiB*float64(cpus))
+		assert.LessOrEqual(c, mib, bound)
 	}, 30*time.Second, time.Second)
 	t.Logf("%.1f MiB with %d CPUs", mib, cpus)
 }
