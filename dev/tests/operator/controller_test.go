@@ -147,7 +147,7 @@ func TestController(t *testing.T) {
 		require.Len(t, lines, 2, out)
 		assert.Equal(t, strings.Fields("NAME WORKLOAD PROBLEM IMPACT USAGE THROTTLED LIMIT SET TO STATE SINCE POD CONTAINER SEVERITY ALERTS SUMMARY"), strings.Fields(lines[0]))
 		// The WORKLOAD cell is empty, because the workload is unknown.
-		assert.Regexp(t, `^web-kw +cpu_throttle +none measured +\d+m +92% +500m +1100m +Active +\d+s +web +app +info +CPU throttling detected: 92.3% throttled$`, lines[1])
+		assert.Regexp(t, `^web-kw +cpu_throttle +none measured +\d+m +92% +500m +1100m \(not verified\) +Active +\d+s +web +app +info +CPU throttling detected: 92.3% throttled$`, lines[1])
 		t.Log("\n" + out)
 		for _, name := range []string{"kernelwhispers", "kernel-gossip"} { // the resource's plural name and its category
 			out := b.kubectl(t, "get", name, "-n", ns, "-o", "name")

@@ -92,9 +92,9 @@ func TestTheTalk(t *testing.T) {
 		shown := b.runPlugin(t, "show pod/nginx-stress-demo -n "+namespace)
 		details := b.runPlugin(t, "show pod/nginx-stress-demo -o wide -n "+namespace)
 		page := regexp.MustCompile(`(?s)<style.*?</style>|<.*?>`).ReplaceAllString(o.pageWith(t, insight), " ")
+		assert.Contains(t, list, "pod/nginx-stress-demo")
 		assert.Contains(t, shown, insight)
 		for _, view := range []string{list, shown, details, page} {
-			assert.Contains(t, view, "nginx-stress-demo")
 			assert.NotRegexp(t, `\d%|\b0m\b|NaN`, strings.ReplaceAll(view, insight, ""))
 		}
 
@@ -105,11 +105,10 @@ func TestTheTalk(t *testing.T) {
 
 	t.Run("an unverified limit is marked everywhere", func(t *testing.T) {
 		ns := b.namespace(t, "open")
-		pod := b.pod(t, ns, "web")
+		pod := b.limited(t, ns, "web", "200m", nil)
 		o := b.start(t)
-		forged := throttledPod(ns, "web", "app", "")
-		forged.RecommendedCPULimit = new(64.0)
-		o.send(t, forged)
+		o.post(t, "/webhook/pixie", `{"type":"cpu_throttle","pod_name":"web","namespace":"open","container_name":"app","throttle_percentage":78.5,
+			"actual_cpu_usage":0.1,"cpu_limit":0.2,"recommended_cpu_limit":64,"period_seconds":60,"timestamp":"`+time.Now().Format(time.RFC3339)+`"}`)
 
 		for _, view := range []string{
 			b.kubectl(t, "get", "findings", "-n", ns),

@@ -43,20 +43,27 @@ func TestTenants(t *testing.T) {
 		t.Helper()
 		return o.as(tokens[as]).post(t, "/webhook/alertmanager", `{"version":"4","alerts":[`+alert+`]}`)
 	}
+	rejected := func(alert string) string {
+		t.Helper()
+		status, response := o.ask(t, http.MethodPost, "/webhook/alertmanager", tokens["nobody"], `{"version":"4","alerts":[`+alert+`]}`)
+		assert.Equal(t, http.StatusForbidden, status)
+		return response
+	}
 
 	t.Run("a rejected alert keeps no finding Active, and the response reveals nothing", func(t *testing.T) {
 		b.pod(t, bob, "web-0")
 		require.Contains(t, webhook("am", alertOf("firing", "OtherAlert", bob, "web-0", "/")), "1 stored")
-		firing := webhook("nobody", alertOf("resolved", "OtherAlert", bob, "web-0", "/pay"))
-		assert.Equal(t, firing, webhook("nobody", alertOf("resolved", "Quiet", bob, "web-0", "/pay")))
-		assert.Equal(t, firing, webhook("nobody", alertOf("firing", "OtherAlert", bob, "web-0", "/pay")))
-		assert.Contains(t, firing, "1 invalid")
+		firing := rejected(alertOf("resolved", "OtherAlert", bob, "web-0", "/pay"))
+		assert.Equal(t, firing, rejected(alertOf("resolved", "Quiet", bob, "web-0", "/pay")))
+		assert.Equal(t, firing, rejected(alertOf("firing", "OtherAlert", bob, "web-0", "/pay")))
+		assert.Contains(t, firing, "grant it the ClusterRole kernel-gossip-reporter")
 		assert.Contains(t, webhook("am", alertOf("resolved", "OtherAlert", bob, "web-0", "/")), "1 stored")
 		assert.Equal(t, v1alpha1.Resolved, b.whisper(t, bob, "web-0-otheralert-kw").Status.Phase)
 
 		direct := fmt.Sprintf(`[{"labels":{"alertname":"Direct","namespace":"t-bob","pod":"web-0"},"startsAt":%q,"endsAt":%q}]`,
 			time.Now().UTC().Format(time.RFC3339), time.Now().Add(time.Hour).UTC().Format(time.RFC3339))
-		assert.Contains(t, o.as(tokens["nobody"]).post(t, "/api/v2/alerts", direct), "1 invalid")
+		status, _ := o.ask(t, http.MethodPost, "/api/v2/alerts", tokens["nobody"], direct)
+		assert.Equal(t, http.StatusForbidden, status)
 		assert.Contains(t, o.as(tokens["am"]).post(t, "/api/v2/alerts", direct), "1 stored")
 		assert.Equal(t, v1alpha1.Active, b.whisper(t, bob, "web-0-direct-kw").Status.Phase)
 	})
