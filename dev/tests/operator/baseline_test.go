@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
 // conclusion matches the fields that an operator decides again from the evidence.
@@ -82,7 +83,11 @@ func (b *bed) restoreBaseline(t *testing.T) []unstructured.Unstructured {
 	for _, o := range objects {
 		created := o.DeepCopy()
 		created.SetUID("")
-		require.NoError(t, b.api.Create(t.Context(), created))
+		manager := finding.ManagerIntake // The recording omits the field managers.
+		if o.GetName() == "by-user" {
+			manager = "kubectl"
+		}
+		require.NoError(t, b.api.Create(t.Context(), created, client.FieldOwner(manager)))
 		if status, ok := o.Object["status"]; ok {
 			created.Object["status"] = status
 			require.NoError(t, b.api.Status().Update(t.Context(), created))

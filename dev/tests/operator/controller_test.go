@@ -95,7 +95,7 @@ func TestController(t *testing.T) {
 		assert.Equal(t, []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: "web", UID: pod.UID}}, w.OwnerReferences)
 		assert.Equal(t, string(pod.UID), w.Spec.PodUID)
 
-		assert.Contains(t, b.hasEvent(t, pod, "KernelWhisper", corev1.EventTypeWarning), "Throttled in 92% of periods at a CPU limit of 500m; set it to 1100m")
+		assert.Contains(t, b.hasEvent(t, pod, "KernelWhisper", corev1.EventTypeNormal), "Throttled in 92% of periods at a CPU limit of 500m; set it to 1000m (not verified)")
 		over := throttledPod(ns, "web", "app", string(pod.UID))
 		over.Resolved = true
 		o.send(t, over)
@@ -147,7 +147,7 @@ func TestController(t *testing.T) {
 		require.Len(t, lines, 2, out)
 		assert.Equal(t, strings.Fields("NAME WORKLOAD PROBLEM IMPACT USAGE THROTTLED LIMIT SET TO STATE SINCE POD CONTAINER SEVERITY ALERTS SUMMARY"), strings.Fields(lines[0]))
 		// The WORKLOAD cell is empty, because the workload is unknown.
-		assert.Regexp(t, `^web-kw +cpu_throttle +none measured +\d+m +92% +500m +1100m \(not verified\) +Active +\d+s +web +app +info +CPU throttling detected: 92.3% throttled$`, lines[1])
+		assert.Regexp(t, `^web-kw +cpu_throttle +none measured +\d+m +92% +500m +1000m \(not verified\) +Active +\d+s +web +app +info +CPU throttling detected: 92.3% throttled$`, lines[1])
 		t.Log("\n" + out)
 		for _, name := range []string{"kernelwhispers", "kernel-gossip"} { // the resource's plural name and its category
 			out := b.kubectl(t, "get", name, "-n", ns, "-o", "name")
