@@ -453,6 +453,9 @@ type ContainerRestart struct {
 	StoppedBeforePercent      *float64 `json:"stopped_before_percent,omitempty"`
 	RunqueueWaitBeforePercent *float64 `json:"runqueue_wait_before_percent,omitempty"`
 
+	// PausedBootSeconds is the total length of the throttled periods before the kill. It is present only if the probe
+	// never passed, and the container did not use its quota without a pause.
+	PausedBootSeconds *float64 `json:"paused_boot_seconds,omitempty"`
 	// FinalThrottledPercent is the percentage of its last ten seconds in which the container was throttled.
 	FinalThrottledPercent *float64 `json:"final_throttled_percent,omitempty"`
 

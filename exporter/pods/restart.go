@@ -22,20 +22,14 @@ func restartOf(pod *corev1.Pod, container *corev1.Container, status *corev1.Cont
 		return nil
 	}
 
-	grace := ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
+	grace := graceSecondsOf(pod)
 	r := &Restart{
 		Count:    status.RestartCount,
 		ExitCode: ExitUnknown,
 		Grace:    fromSeconds(grace),
 		Liveness: probeOf(container.LivenessProbe, grace),
 		Startup:  probeOf(container.StartupProbe, grace),
-	}
-
-	if container.Lifecycle != nil && container.Lifecycle.PreStop != nil {
-		r.HasPreStop = true
-		if sleep := container.Lifecycle.PreStop.Sleep; sleep != nil {
-			r.PreStopSleep = fromSeconds(sleep.Seconds)
-		}
+		PreStop:  preStopOf(container),
 	}
 
 	if pod.Spec.Resources != nil {
@@ -76,6 +70,17 @@ func (r *Restart) setTermination(last *corev1.ContainerStateTerminated) {
 	}
 }
 
+func graceSecondsOf(pod *corev1.Pod) int64 {
+	return ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, corev1.DefaultTerminationGracePeriodSeconds)
+}
+
+func preStopOf(c *corev1.Container) PreStop {
+	if c.Lifecycle == nil || c.Lifecycle.PreStop == nil {
+		return PreStop{}
+	}
+	return PreStop{Exists: true, Sleep: fromSeconds(ptr.Deref(c.Lifecycle.PreStop.Sleep, corev1.SleepAction{}).Seconds)}
+}
+
 func probeOf(p *corev1.Probe, podGraceSeconds int64) *Probe {
 	if p == nil {
 		return nil
@@ -86,18 +91,28 @@ func probeOf(p *corev1.Probe, podGraceSeconds int64) *Probe {
 		Failures: p.FailureThreshold,
 		Delay:    fromSeconds(p.InitialDelaySeconds),
 		Grace:    fromSeconds(ptr.Deref(p.TerminationGracePeriodSeconds, podGraceSeconds)),
+		IsExec:   p.Exec != nil,
 	}
 }
 
 func fromSeconds[T int32 | int64](n T) time.Duration { return time.Duration(n) * time.Second }
 
-// lifecycleOf returns whether the startup probe has passed, and a fingerprint of the spec (Definition). The
-// fingerprint tells a restart after a spec change from a probe failure, so it is empty without probes.
-func lifecycleOf(c *corev1.Container, s *corev1.ContainerStatus) Lifecycle {
+// lifecycleOf describes why and how the kubelet may kill a container. The fingerprint Definition tells a restart
+// after a spec change from a probe failure, so it is empty without probes.
+func lifecycleOf(pod *corev1.Pod, c *corev1.Container, s *corev1.ContainerStatus) Lifecycle {
 	l := Lifecycle{StartupPassed: c.StartupProbe != nil && ptr.Deref(s.Started, false)}
 	if c.LivenessProbe == nil && c.StartupProbe == nil {
 		return l
 	}
+
+	fatal := c.LivenessProbe
+	if c.StartupProbe != nil && !l.StartupPassed {
+		fatal = c.StartupProbe
+	}
+	if fatal != nil && pod.DeletionTimestamp == nil {
+		l.FatalProbe = *probeOf(fatal, graceSecondsOf(pod))
+	}
+	l.PreStop = preStopOf(c)
 
 	// The kubelet restarts the container if one of these parts changes.
 	parts := []string{c.Image}

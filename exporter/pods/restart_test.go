@@ -43,17 +43,30 @@ func TestProbesAndHooksOfARestart(t *testing.T) {
 	}, &corev1.ContainerStatus{RestartCount: 1})
 	assert.Equal(t, &Probe{Timeout: 5 * time.Second, Failures: 2, Grace: 20 * time.Second}, r.Liveness)
 	assert.Equal(t, &Probe{Period: 2 * time.Second, Failures: 6, Grace: 3 * time.Second}, r.Startup)
-	assert.Equal(t, 7*time.Second, r.PreStopSleep)
+	assert.Equal(t, 7*time.Second, r.PreStop.Sleep)
 }
 
 func TestOnlyAResizeThatRestartsChangesTheDefinition(t *testing.T) {
 	for policy, changes := range map[corev1.ResourceResizeRestartPolicy]bool{corev1.NotRequired: false, corev1.RestartContainer: true} {
 		at := func(limit string) Lifecycle {
-			return lifecycleOf(&corev1.Container{
+			return lifecycleOf(&corev1.Pod{}, &corev1.Container{
 				Image: "web:1", LivenessProbe: &corev1.Probe{}, ResizePolicy: []corev1.ContainerResizePolicy{{ResourceName: corev1.ResourceCPU, RestartPolicy: policy}},
 				Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse(limit)}},
 			}, &corev1.ContainerStatus{})
 		}
 		assert.Equal(t, changes, at("1") != at("2"), policy)
 	}
+}
+
+func TestTheFatalProbe(t *testing.T) {
+	container := &corev1.Container{
+		StartupProbe:  &corev1.Probe{FailureThreshold: 30, ProbeHandler: corev1.ProbeHandler{Exec: &corev1.ExecAction{}}},
+		LivenessProbe: &corev1.Probe{FailureThreshold: 3},
+	}
+	started := &corev1.ContainerStatus{Started: new(true)}
+	deleted := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: &metav1.Time{}}}
+
+	assert.Equal(t, Probe{Failures: 30, Grace: 30 * time.Second, IsExec: true}, lifecycleOf(&corev1.Pod{}, container, &corev1.ContainerStatus{}).FatalProbe)
+	assert.Equal(t, Probe{Failures: 3, Grace: 30 * time.Second}, lifecycleOf(&corev1.Pod{}, container, started).FatalProbe)
+	assert.Zero(t, lifecycleOf(deleted, container, started).FatalProbe, "a rollout ends the container")
 }

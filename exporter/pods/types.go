@@ -47,6 +47,25 @@ type Lifecycle struct {
 	// Definition is a fingerprint of certain spec fields. If any of these fields changes, the
 	// kubelet replaces the container.
 	Definition string
+	// FatalProbe is the probe whose failure makes the kubelet kill the container. It is zero if there is no such
+	// probe, or if the pod is being deleted.
+	FatalProbe Probe
+	PreStop    PreStop
+}
+
+// PreStop describes the hook that runs between the kubelet's decision to kill a container and the stop signal.
+type PreStop struct {
+	Exists bool
+	// Sleep is 0 unless the hook is a sleep action, whose duration is known.
+	Sleep time.Duration
+}
+
+// Duration returns the bounds of the hook's duration. The grace period ends any hook.
+func (h PreStop) Duration(grace time.Duration) (shortest, longest time.Duration) {
+	if h.Exists && h.Sleep == 0 {
+		return 0, grace
+	}
+	return min(h.Sleep, grace), min(h.Sleep, grace)
 }
 
 // Restart describes how a container terminated before the kubelet restarted it.
@@ -66,11 +85,8 @@ type Restart struct {
 	// Liveness and Startup are the container's probes, or nil.
 	Liveness, Startup *Probe
 	// Grace is the pod's termination grace period.
-	Grace time.Duration
-	// HasPreStop reports that a preStop hook runs before the stop signal is sent. PreStopSleep is the hook's
-	// duration if it is a sleep action.
-	HasPreStop   bool
-	PreStopSleep time.Duration
+	Grace   time.Duration
+	PreStop PreStop
 	// PodCPULimitCores is the pod-level CPU limit, or 0.
 	PodCPULimitCores float64
 }
@@ -89,7 +105,15 @@ type Liveness struct {
 	// Delay is the time before the probe first runs. Grace is the time that the container gets to
 	// exit after the last failure.
 	Delay, Grace time.Duration
+	// IsExec reports that the probe is a command, which uses the container's CPU quota.
+	IsExec bool
 }
+
+// Interval returns the time from one run of the probe to the next, assuming that the runs time out.
+func (p Probe) Interval() time.Duration { return max(p.Period, p.Timeout, time.Second) }
+
+// TimeToFail returns how long the probe must keep failing before the kubelet kills the container.
+func (p Probe) TimeToFail() time.Duration { return time.Duration(max(p.Failures, 1)) * p.Interval() }
 
 // Index looks up containers and pods. Implementations are safe for concurrent use.
 type Index interface {

@@ -1,88 +1,126 @@
 package sampler
 
 import (
+	"cmp"
+	"slices"
 	"syscall"
 	"time"
 
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// This file decides what a short run says about the CPU limit. The run's boot raises the limit only if the container
-// was still throttled at its end. Otherwise, the container has booted, and has failed for another reason.
+// This file decides what a short run says about the CPU limit. Outside of Jobs, the run's boot raises the limit only
+// if throttling made a probe fail. A higher limit does not keep a container running that has ended for another reason.
 
 const (
 	// shortRun covers the startup, the first window after it, and a minute for Prometheus to scrape that window.
 	shortRun = whatif.Startup + 2*time.Minute
 	// longestShutdown is how long a stop signal can precede the end of a container.
 	longestShutdown = 2 * time.Minute
-	// spanBeforeSignal is short, because an idle container can be throttled only by the probe that times out.
-	spanBeforeSignal = 2 * time.Second
 )
 
-// stopSignal is the signal that began a container's shutdown.
-type stopSignal struct {
-	sentAt       time.Duration // CLOCK_MONOTONIC
-	seenAt       time.Duration // Clock.Elapsed; 0 if there was no signal
-	wasThrottled bool
+// youngRun follows a container with a liveness or startup probe while its run is short.
+type youngRun struct {
+	lifecycle pods.Lifecycle
+	throttled []throttledCount // has a value for each sample in which the count changed
+
+	signalSentAt time.Duration // of the latest signal; CLOCK_MONOTONIC
+	stoppedAt    time.Time     // when the stop signal was seen; zero if there was none
+	// limitFailedProbe reports that the stop signal followed a probe that throttling has made fail.
+	limitFailedProbe bool
 }
 
-func (s stopSignal) isRecent(now time.Duration) bool {
-	return s.seenAt > 0 && now-s.seenAt <= longestShutdown
+type throttledCount struct {
+	at      time.Time
+	periods uint64
 }
 
-// noteStopSignal records whether the container was throttled when it was told to stop. Its last seconds can show the
-// opposite, because a shutdown needs CPU time, and a boot can finish during the grace period.
-func (s *Sampler) noteStopSignal(st *state) {
-	kill := st.out.Killed
-	stop := &st.model.stop
-	isNew := kill != nil && kill.Of == st.out.Group.ID && kill.At != stop.sentAt
-	if !isNew || st.model.coarse {
+// followYoungRun records what is needed to judge the end of a short run.
+func (s *Sampler) followYoungRun(st *state) {
+	c := &st.out
+	m := st.model
+	now := s.Clock.Now()
+	if c.Group.Gone.IsZero() && now.Sub(st.started) >= shortRun {
+		m.run = nil
 		return
 	}
+
+	hasProbe := c.Lifecycle.Definition != "" // The status forgets the lifecycle when the container ends.
+	if hasProbe {
+		m.run = cmp.Or(m.run, &youngRun{})
+		m.run.lifecycle = c.Lifecycle
+	}
+
+	cpu := c.EffectiveCPU()
+	if m.run == nil || cpu == nil || c.Limit == nil {
+		return
+	}
+	if cpu.Throttled > m.run.periodsUntil(now) {
+		m.run.throttled = append(m.run.throttled, throttledCount{now, cpu.Throttled})
+	}
+	if m.run.noteStopSignal(c, now) {
+		m.run.judgeStop(st.started, c.Limit.Period)
+	}
+}
+
+func (r *youngRun) periodsUntil(end time.Time) uint64 {
+	for _, count := range slices.Backward(r.throttled) {
+		if !count.at.After(end) {
+			return count.periods
+		}
+	}
+	return 0
+}
+
+// noteStopSignal reports whether a new signal begins the container's shutdown.
+func (r *youngRun) noteStopSignal(c *Container, now time.Time) bool {
+	kill := c.Killed
+	if kill == nil || kill.Of != c.Group.ID || kill.At == r.signalSentAt {
+		return false
+	}
+	r.signalSentAt = kill.At
 
 	signal := syscall.Signal(kill.Signal)
 	isStopSignal := signal == syscall.SIGTERM || signal == syscall.SIGKILL || evidence.IsRuntime(kill.Comm)
-	endsGracePeriod := signal == syscall.SIGKILL && stop.isRecent(s.elapsed)
-	if !isStopSignal || endsGracePeriod {
-		stop.sentAt = kill.At
-		return
+	endsGracePeriod := signal == syscall.SIGKILL && r.isShuttingDown(now)
+	removesLeftovers := signal == syscall.SIGKILL && !kill.First // The main process has exited by itself.
+	if !isStopSignal || endsGracePeriod || removesLeftovers {
+		return false
 	}
 
-	limits := []delay.Intervals{st.delay.intervals}
-	if st.pod != nil {
-		limits = append(limits, st.pod.delay.intervals)
-	}
-	throttled := delay.ThrottledPeriodsBetween(kill.At-spanBeforeSignal, kill.At, limits...)
-
-	*stop = stopSignal{sentAt: kill.At, seenAt: s.elapsed, wasThrottled: isStillThrottled(throttled, spanBeforeSignal)}
+	r.stoppedAt = now
+	return true
 }
 
-// wasThrottledAtEnd needs a container with a limit.
-func (s *Sampler) wasThrottledAtEnd(st *state) bool {
-	if stop := st.model.stop; stop.isRecent(s.elapsed) {
-		return stop.wasThrottled
-	}
-
-	last := st.throttlingOver(limit.FinalSpan, s.Interval)
-	if last == nil { // The run was too short for two samples, so it had no time to sleep.
-		return true
-	}
-	return isStillThrottled(time.Duration(last.Throttled)*st.out.Limit.Period, last.Window)
+func (r *youngRun) isShuttingDown(now time.Time) bool {
+	return !r.stoppedAt.IsZero() && now.Sub(r.stoppedAt) <= max(longestShutdown, r.lifecycle.FatalProbe.Grace+timingError)
 }
 
-// isStillThrottled takes the total length of the throttled periods in a span.
-func isStillThrottled(throttled, span time.Duration) bool {
-	return throttled.Seconds() >= limit.StillThrottledShare*span.Seconds()
+func (r *youngRun) judgeStop(started time.Time, period time.Duration) {
+	probe := r.lifecycle.FatalProbe
+	shortestHook, longestHook := r.lifecycle.PreStop.Duration(probe.Grace)
+	kill := ProbeKill{
+		Probe:    probe,
+		Started:  started,
+		Earliest: r.stoppedAt.Add(-longestHook),
+		Latest:   r.stoppedAt.Add(-shortestHook),
+		Throttled: func(from, to time.Time) time.Duration {
+			return time.Duration(r.periodsUntil(to)-r.periodsUntil(from)) * period
+		},
+	}
+
+	_, neverPaused := kill.ThrottledUntilFailure()
+	r.limitFailedProbe = probe != pods.Probe{} && (neverPaused || kill.throttledEachCommand())
 }
 
 // endShortRun makes the model judge all of a run that has just ended.
 func (s *Sampler) endShortRun(st *state) {
 	m := st.model
 	cores, hasLimit := st.out.LimitCores()
-	if hasLimit && !m.Batch && !s.wasThrottledAtEnd(st) {
+	limitEndedRun := m.run != nil && m.run.limitFailedProbe && m.run.isShuttingDown(s.Clock.Now())
+	if hasLimit && !m.Batch && !limitEndedRun {
 		m.ceiling = max(cores, m.Recommended())
 	}
 

@@ -32,34 +32,55 @@ func (s stage) until(signal syscall.Signal) stage {
 	return s
 }
 
-func TestAnEndedRunRaisesTheLimitOnlyIfItWasStillThrottled(t *testing.T) {
+func TestAnEndedRunRaisesTheLimitOnlyIfThrottlingFailedItsProbe(t *testing.T) {
 	const term, kill = syscall.SIGTERM, syscall.SIGKILL
 	const unchanged, raised = 0.1, 1.0
 
+	asJob := func(c *pods.Container) { c.Workload = &pods.Workload{Kind: "Job", Name: "cart"} }
+	withoutProbe := func(c *pods.Container) { c.Lifecycle = pods.Lifecycle{} }
+	deleted := func(c *pods.Container) { c.Lifecycle.FatalProbe = pods.Probe{} }
+	execProbe := func(c *pods.Container) { c.Lifecycle.FatalProbe.IsExec = true }
+	sleepHook := func(c *pods.Container) { c.Lifecycle.PreStop = pods.PreStop{Exists: true, Sleep: 20 * time.Second} }
+	execHook := func(c *pods.Container) { c.Lifecycle.PreStop = pods.PreStop{Exists: true} }
+	threeBursts := []stage{boots(3), sleeps(6), boots(1), sleeps(9), boots(1), sleeps(9), boots(1).until(term)}
+
 	for name, c := range map[string]struct {
 		run       []stage
-		isJob     bool
+		spec      func(*pods.Container)
 		wantCores float64
 	}{
-		"killed while it boots":                  {run: []stage{boots(30).until(term)}, wantCores: raised},
-		"killed after a boot of five minutes":    {run: []stage{boots(303).until(term)}, wantCores: raised},
-		"killed just after the first window":     {run: []stage{boots(365).until(term)}, wantCores: raised},
-		"finishes its boot in the grace period":  {run: []stage{boots(30).until(term), boots(5), sleeps(25).until(kill)}, wantCores: raised},
-		"throttled only by its failing probe":    {run: []stage{boots(3), sleeps(20), boots(1).until(term)}, wantCores: raised},
-		"reloaded, and then killed":              {run: []stage{sleeps(5).until(syscall.SIGHUP), boots(25).until(kill)}, wantCores: raised},
-		"exits while it boots":                   {run: []stage{boots(20)}, wantCores: raised},
-		"a Job that sleeps before it exits":      {run: []stage{boots(20), sleeps(20)}, isJob: true, wantCores: raised},
+		"killed while it boots":                 {run: []stage{boots(30).until(term)}, wantCores: raised},
+		"killed by the earliest possible probe": {run: []stage{boots(20).until(term)}, wantCores: raised},
+		"killed after a boot of five minutes":   {run: []stage{boots(303).until(term)}, wantCores: raised},
+		"killed just after the first window":    {run: []stage{boots(365).until(term)}, wantCores: raised},
+		"finishes its boot in the grace period": {run: []stage{boots(30).until(term), boots(5), sleeps(25).until(kill)}, wantCores: raised},
+		"finishes its boot in a sleep hook":     {run: []stage{boots(26), sleeps(18).until(term)}, spec: sleepHook, wantCores: raised},
+		"finishes its boot in an exec hook":     {run: []stage{boots(34), sleeps(16).until(term)}, spec: execHook, wantCores: raised},
+		"throttled by its failing exec probe":   {run: threeBursts, spec: execProbe, wantCores: raised},
+		"reloaded, and then killed":             {run: []stage{sleeps(5).until(syscall.SIGHUP), boots(25).until(kill)}, wantCores: raised},
+		"a Job that exits while it boots":       {run: []stage{boots(20)}, spec: asJob, wantCores: raised},
+		"a Job that sleeps before it exits":     {run: []stage{boots(20), sleeps(20)}, spec: asJob, wantCores: raised},
+
+		"exits while it boots":                   {run: []stage{boots(30)}, wantCores: unchanged},
+		"exits at once":                          {run: []stage{boots(2)}, spec: withoutProbe, wantCores: unchanged},
+		"killed without a probe":                 {run: []stage{boots(30).until(term)}, spec: withoutProbe, wantCores: unchanged},
+		"killed by a rollout":                    {run: []stage{boots(30).until(term)}, spec: deleted, wantCores: unchanged},
+		"killed before its probe can fail":       {run: []stage{boots(10).until(term)}, wantCores: unchanged},
 		"killed while it waits for a database":   {run: []stage{boots(8), sleeps(22).until(term)}, wantCores: unchanged},
+		"waits, and has an exec probe":           {run: []stage{boots(8), sleeps(22).until(term)}, spec: execProbe, wantCores: unchanged},
+		"waits, and has an exec hook":            {run: []stage{boots(22), sleeps(28).until(term)}, spec: execHook, wantCores: unchanged},
+		"waits, and is throttled in a hook":      {run: []stage{boots(8), sleeps(22), boots(20).until(term)}, spec: sleepHook, wantCores: unchanged},
 		"killed after a long wait":               {run: []stage{boots(8), sleeps(300).until(term)}, wantCores: unchanged},
 		"killed after a long boot and a wait":    {run: []stage{boots(100), sleeps(10).until(term)}, wantCores: unchanged},
 		"killed while it retries":                {run: []stage{boots(8), retries(22).until(term)}, wantCores: unchanged},
+		"killed in a costly retry":               {run: threeBursts, wantCores: unchanged},
 		"throttled only by its shutdown":         {run: []stage{boots(8), sleeps(22).until(term), boots(4)}, wantCores: unchanged},
 		"killed in a throttled shutdown":         {run: []stage{boots(8), sleeps(22).until(term), boots(30).until(kill)}, wantCores: unchanged},
 		"reloaded in its boot, and exits later":  {run: []stage{boots(8).until(syscall.SIGHUP), sleeps(22)}, wantCores: unchanged},
 		"crashes after its connection times out": {run: []stage{boots(8), sleeps(5), boots(1)}, wantCores: unchanged},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := startCart(c.isJob)
+			s := startCart(c.spec)
 			s.play(c.run...)
 
 			ended := find(t, s.after(2), "cart")
@@ -86,8 +107,7 @@ func TestARestartedContainerInheritsTheNeedOfAKilledStartup(t *testing.T) {
 		"restarted with a limit to spare": {run: []stage{boots(20).until(syscall.SIGTERM)}, newCores: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			const isJob = false
-			s := startCart(isJob)
+			s := startCart(nil)
 			s.play(c.run...)
 
 			s.m.inPod(2, "uid-1", "new")
@@ -104,11 +124,16 @@ func TestARestartedContainerInheritsTheNeedOfAKilledStartup(t *testing.T) {
 	}
 }
 
-// startCart starts a container that never becomes ready, in the cgroup 1.
-func startCart(isJob bool) sampling {
+// startCart starts a container that never becomes ready, in the cgroup 1. It has the default liveness probe, unless
+// spec changes that.
+func startCart(spec func(*pods.Container)) sampling {
 	cart := pods.Container{Namespace: "shop", Pod: "cart-1", Container: "cart", PodUID: "uid-1", Unready: true}
-	if isJob {
-		cart.Workload = &pods.Workload{Kind: "Job", Name: "cart"}
+	cart.Lifecycle = pods.Lifecycle{
+		Definition: "cart:1",
+		FatalProbe: pods.Probe{Timeout: time.Second, Period: 10 * time.Second, Failures: 3, Grace: 30 * time.Second},
+	}
+	if spec != nil {
+		spec(&cart)
 	}
 
 	m := newMachine()

@@ -250,6 +250,6 @@ func (i *instance) endedInStartupProbe(restart *pods.Restart) bool {
 
 	// If the instance was never sampled, only its lifetime can show that the probe had passed.
 	wasSampled := !i.lastAliveAt.IsZero()
-	maxLifeIfFailing := probe.Delay + timeToFail(probe) + probeInterval(probe) + probe.Grace
+	maxLifeIfFailing := probe.Delay + probe.TimeToFail() + probe.Interval() + probe.Grace
 	return wasSampled || restart.Lived <= maxLifeIfFailing
 }

@@ -10,8 +10,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/cause"
-	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
 const (
@@ -65,6 +65,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 			isStartupProbe: startup,
 			history:        life,
 			cpuPeriod:      cpuPeriod,
+			bootedFrom:     began,
 			startedAt:      began,
 			firstRunAt:     began.Add(probe.Delay),
 			endedAt:        ended,
@@ -97,11 +98,9 @@ func (i *instance) killDecisionRange(restart *pods.Restart, endedAt time.Time, g
 		return endedAt.Add(-grace), endedAt
 	case syscall.Signal(signal.Signal) == syscall.SIGKILL: // the whole grace period has passed
 		return at.Add(-grace), at.Add(-grace)
-	case restart.HasPreStop && restart.PreStopSleep == 0: // the duration of the hook is unknown
-		return at.Add(-grace), at
-	default: // the stop signal followed the preStop sleep, if any
-		at = at.Add(-min(restart.PreStopSleep, grace))
-		return at, at
+	default:
+		shortestHook, longestHook := restart.PreStop.Duration(grace)
+		return at.Add(-longestHook), at.Add(-shortestHook)
 	}
 }
 
@@ -111,6 +110,7 @@ type probeFailure struct {
 	isStartupProbe bool
 	history        steps
 	cpuPeriod      time.Duration
+	bootedFrom     time.Time // the container's start
 	// startedAt is when the container started or, if there is a startup probe, when that
 	// probe passed.
 	startedAt, firstRunAt, endedAt time.Time
@@ -124,8 +124,8 @@ type probeFailure struct {
 func (f *probeFailure) addMeasurements(out *event.ContainerRestart) {
 	f.addThrottlingInFailedRuns(out)
 
-	failingSince := f.earliestKill.Add(-timeToFail(f.probe))
-	failedFromFirstRun := failingSince.Sub(f.firstRunAt) <= probeInterval(f.probe)
+	failingSince := f.earliestKill.Add(-f.probe.TimeToFail())
+	failedFromFirstRun := failingSince.Sub(f.firstRunAt) <= f.probe.Interval()
 	neverPassed := f.isStartupProbe || failedFromFirstRun
 	if neverPassed {
 		// If the container starts slowly, every run of the probe fails, even a run that was not
@@ -152,7 +152,7 @@ func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 	// result that is too low would wrongly rule out the limit.
 	step := max(time.Second, f.latestKill.Sub(f.earliestKill)/maxCandidates)
 	for killAt := f.latestKill; !killAt.Before(f.earliestKill) && killAt.After(f.startedAt); killAt = killAt.Add(-step) {
-		perRun := f.throttledInRuns(killAt.Add(-timeToFail(f.probe)), killAt)
+		perRun := f.throttledInRuns(killAt.Add(-f.probe.TimeToFail()), killAt)
 		if len(perRun) > 0 {
 			leastThrottled := slices.Min(perRun)
 			out.StoppedPercent = higherOf(out.StoppedPercent, &leastThrottled)
@@ -161,27 +161,30 @@ func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 }
 
 // addThrottlingSinceStart raises out.StoppedPercent (the throttled share of the time) to the mean between the
-// container's start and the kubelet's decision to kill it. That time is uncertain, so both bounds are tried.
+// container's start and the kubelet's decision to kill it. If the throttling had paused by then, it reports the boot instead.
 func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
-	minTimeToKill := timeToFail(f.probe) - probeInterval(f.probe) // from the first failed run to the last
-	for _, killAt := range []time.Time{f.earliestKill, f.latestKill} {
-		if killAt.Sub(f.startedAt) >= minTimeToKill && f.wasStillThrottled(killAt) {
-			sinceStart := f.history.between(f.startedAt, killAt)
-			out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercentAt(f.cpuPeriod))
-		}
+	kill := sampler.ProbeKill{Probe: *f.probe, Started: f.bootedFrom, Earliest: f.earliestKill, Latest: f.latestKill, Throttled: f.throttledPeriodsBetween}
+
+	if killAt, neverPaused := kill.ThrottledUntilFailure(); neverPaused {
+		sinceStart := f.history.between(f.startedAt, killAt)
+		out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercentAt(f.cpuPeriod))
+		return
 	}
+	out.PausedBootSeconds = positiveOrNil(f.throttledPeriodsBetween(f.startedAt, f.latestKill).Seconds())
 }
 
-// wasStillThrottled is false for a container that has booted, and then waits for something else, such as its database.
-func (f *probeFailure) wasStillThrottled(killAt time.Time) bool {
-	last := f.history.between(killAt.Add(-limit.FinalSpan), killAt)
-	return ptr.Deref(last.throttledPercentAt(f.cpuPeriod), 0) >= 100*limit.StillThrottledShare
+// throttledPeriodsBetween returns the total length of the throttled periods in a span.
+func (f *probeFailure) throttledPeriodsBetween(from, to time.Time) (total time.Duration) {
+	for _, s := range f.history.between(from, to) {
+		total += time.Duration(ptr.Deref(s.ThrottledPeriods, 0)) * f.cpuPeriod
+	}
+	return total
 }
 
 // addBaseline adds the throttling and CPU waits from just before the probe began to fail, for comparison.
 func (f *probeFailure) addBaseline(out *event.ContainerRestart, firstFailure time.Time) {
 	passedFor := firstFailure.Sub(f.firstRunAt)
-	wantedLength := max(usualBaselineLength, timeToFail(f.probe))
+	wantedLength := max(usualBaselineLength, f.probe.TimeToFail())
 	length := min(wantedLength, passedFor)
 	start := firstFailure.Add(-length)
 
@@ -238,16 +241,6 @@ func laterOf(a, b time.Time) time.Time {
 	return b
 }
 
-// probeInterval returns the time from one run of a probe to the next, assuming that the runs time out.
-func probeInterval(probe *pods.Probe) time.Duration {
-	return max(probe.Period, probe.Timeout, time.Second)
-}
-
-// timeToFail returns how long a probe must keep failing before the kubelet kills the container.
-func timeToFail(probe *pods.Probe) time.Duration {
-	return time.Duration(max(probe.Failures, 1)) * probeInterval(probe)
-}
-
 // throttledInRuns estimates how much each run of the probe in a time range was throttled, newest first. The
 // exact times of the runs are unknown, so it takes the peak of each probe interval. An average would miss an
 // idle container that exceeds its limit only while it is probed.
@@ -256,7 +249,7 @@ func (f *probeFailure) throttledInRuns(from, to time.Time) (perRun []float64) {
 		return nil
 	}
 
-	interval := probeInterval(f.probe)
+	interval := f.probe.Interval()
 	for end := to; !end.Add(-interval).Before(from) && end.After(f.history[0].Start); end = end.Add(-interval) {
 		inInterval := f.history.between(end.Add(-interval), end)
 		if worst := inInterval.peakThrottledPercent(f.probe.Timeout, f.cpuPeriod); worst != nil {

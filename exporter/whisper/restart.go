@@ -165,7 +165,7 @@ func (i *instance) addKillCause(out *event.ContainerRestart, restart *pods.Resta
 
 	out.SurvivedOOMKill = oneIf(restart.OutOfMemory || !i.oomKilledAt.IsZero())
 	// A preStop hook that is not a sleep can make the container exit without an external signal.
-	hookMayHaveEndedIt := restart.HasPreStop && restart.PreStopSleep <= 0
+	hookMayHaveEndedIt := restart.PreStop.Exists && restart.PreStop.Sleep <= 0
 
 	switch {
 	case signal != nil:

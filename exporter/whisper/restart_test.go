@@ -20,6 +20,7 @@ import (
 // throttled for a share of each second. After its restart, the container is not throttled.
 func restarting(before int32, is pods.Restart, stopped func(second int) float64) func(s int) []sampler.Container {
 	var sum time.Duration
+	var throttled uint64
 	return func(s int) []sampler.Container {
 		c := cart()
 		c.Limit = &cgroup.CPULimit{Quota: 10 * time.Millisecond, Period: 100 * time.Millisecond}
@@ -33,7 +34,10 @@ func restarting(before int32, is pods.Restart, stopped func(second int) float64)
 			c.CPU = &cgroup.CPUStat{HasUsage: true, HasBandwidth: true, Periods: periods}
 		} else {
 			sum += time.Duration(stopped(s) * float64(time.Second))
-			c.CPU = &cgroup.CPUStat{HasUsage: true, HasBandwidth: true, Periods: periods, Throttled: periods, ThrottledTime: sum, Usage: time.Duration(s) * time.Second / 10}
+			if s > 0 && stopped(s) > 0 {
+				throttled += 10
+			}
+			c.CPU = &cgroup.CPUStat{HasUsage: true, HasBandwidth: true, Periods: periods, Throttled: throttled, ThrottledTime: sum, Usage: time.Duration(s) * time.Second / 10}
 		}
 		if s >= 602 { // the API server reports the restart with a delay
 			is := is
@@ -237,10 +241,14 @@ func TestRestartAfterAStartupProbe(t *testing.T) {
 	assert.Equal(t, new(uint64(1)), got.StartupProbe)
 	assert.Equal(t, new(uint64(60)), got.ProbeFailures)
 	assert.InDelta(t, 75, *got.StoppedPercent, 1, "the whole start counts, although the first runs were not throttled")
+	assert.Nil(t, got.PausedBootSeconds)
 	assert.Nil(t, got.AnsweredSeconds)
 
 	got = reportOf(t, end, between(0, 500), stop)
 	assert.InDelta(t, 0, *got.StoppedPercent, 1, "the container has booted, and waits for its database")
+
+	got = reportOf(t, pods.Restart{ExitCode: 143, Startup: &pods.Probe{Timeout: time.Second, Period: 200 * time.Second, Failures: 3}}, between(0, 450), stop)
+	assert.InDelta(t, 450, *got.PausedBootSeconds, 2, "every run of the probe was throttled, but the boot had ended")
 
 	got = reportOf(t, end, between(0, 100), func(s int, c *sampler.Container) {
 		stop(s, c)
@@ -264,12 +272,12 @@ func TestThrottlingByThePodsCgroupCounts(t *testing.T) {
 
 func TestRestartWithAPreStopHook(t *testing.T) {
 	for name, sleep := range map[string]time.Duration{"sleep action": 20 * time.Second, "command of unknown length": 0} {
-		end := pods.Restart{Liveness: defaultProbe(), HasPreStop: true, PreStopSleep: sleep}
+		end := pods.Restart{Liveness: defaultProbe(), PreStop: pods.PreStop{Exists: true, Sleep: sleep}}
 		got := reportOf(t, end, between(550, 580), signalAt(600, 3, "crun"))
 		assert.InDelta(t, 90, *got.StoppedPercent, 1, name)
 		assert.Equal(t, new(uint64(3)), got.Signal, name)
 	}
-	got := reportOf(t, pods.Restart{Liveness: defaultProbe(), HasPreStop: true}, always(0), unchanged)
+	got := reportOf(t, pods.Restart{Liveness: defaultProbe(), PreStop: pods.PreStop{Exists: true}}, always(0), unchanged)
 	assert.Nil(t, got.Signal, "the hook may have ended the container")
 }
 

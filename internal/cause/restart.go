@@ -168,6 +168,8 @@ func diagnoseProbeFailure(r evidence.Restart) Diagnosis {
 func roleOfThrottling(r evidence.Restart) Role {
 	percent, known := r.Failing.ThrottledPercent.Get()
 	switch {
+	case MayHaveWaitedAfterBoot(r):
+		return Unmeasured
 	case percent >= explainsPercent:
 		return Explains
 	case percent >= negligiblePercent:
@@ -177,6 +179,13 @@ func roleOfThrottling(r evidence.Restart) Role {
 	}
 
 	return RuledOut
+}
+
+// MayHaveWaitedAfterBoot reports whether a container was throttled while its probe failed, but may have been waiting
+// for something else. Its retries look like throttled runs of the probe, unless the kubelet has reported timeouts.
+func MayHaveWaitedAfterBoot(r evidence.Restart) bool {
+	wasThrottled := r.Failing.ThrottledPercent.Or(0) >= negligiblePercent
+	return wasThrottled && r.PausedBootSeconds.Known() && r.Probe.TimedOut.AtLeast(1) != evidence.Yes
 }
 
 // isSidecarSuspected reports whether another container was throttled enough to make the probe fail. A

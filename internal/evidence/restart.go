@@ -42,6 +42,7 @@ type Restart struct {
 	RecommendedCPULimit Number `key:"recommended_cpu_limit"`
 	Guaranteed          Truth  `key:"guaranteed"`
 
+	PausedBootSeconds     Number `key:"paused_boot_seconds"`
 	FinalThrottledPercent Number `key:"final_throttled_percent"`
 
 	Probe   Probe

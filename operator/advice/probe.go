@@ -154,6 +154,9 @@ func openQuestions(r evidence.Restart, d cause.Diagnosis) (sentences []string) {
 	switch {
 	case d.Throttling == cause.RuledOut:
 		sentences = append(sentences, "Throttling is ruled out")
+	case cause.MayHaveWaitedAfterBoot(r):
+		sentences = append(sentences, fmt.Sprintf("The boot was throttled for %.0f s, but with pauses, so the container may have waited for something else. %s",
+			r.PausedBootSeconds.Or(0), previousLogsHint))
 	case r.PodCPULimit.Known():
 		sentences = append(sentences, "Throttling by the pod-level CPU limit was not measured")
 	default:

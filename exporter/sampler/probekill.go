@@ -1,0 +1,82 @@
+package sampler
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+)
+
+const (
+	// The container must have been throttled in stillThrottledShare of the finalSpan before the kubelet's decision.
+	// Retries throttle a sleeping container for less.
+	finalSpan           = 4 * time.Second
+	stillThrottledShare = 0.4
+	// timingError covers the sampling interval, and the kubelet's timestamps in whole seconds.
+	timingError = 3 * time.Second
+)
+
+// ProbeKill describes a run that a failed probe may have ended.
+type ProbeKill struct {
+	Probe   pods.Probe
+	Started time.Time
+	// The kubelet decided to kill the container between Earliest and Latest. Whatever follows is the shutdown.
+	Earliest, Latest time.Time
+	// Throttled returns the total length of the throttled periods in a span.
+	Throttled func(from, to time.Time) time.Duration
+}
+
+// ThrottledUntilFailure reports whether the container used its quota without a pause until the probe failed, and when
+// that was. It is false for a container that has booted, and then waits for something else, such as its database.
+func (k ProbeKill) ThrottledUntilFailure() (time.Time, bool) {
+	times := k.possibleDecisions()
+	i := slices.IndexFunc(times, k.wasThrottledUntil)
+	if i < 0 {
+		return time.Time{}, false
+	}
+	return times[i], true
+}
+
+// possibleDecisions returns the latest time, and the time by which a probe that never passes has certainly given up.
+func (k ProbeKill) possibleDecisions() []time.Time {
+	deadline := k.Started.Add(k.Probe.Delay + k.Probe.TimeToFail())
+	firstPossible := deadline.Add(-k.Probe.Interval() - timingError)
+
+	switch {
+	case k.Latest.Before(firstPossible):
+		return nil
+	case k.Latest.Before(deadline):
+		return []time.Time{k.Latest}
+	case k.Earliest.After(deadline):
+		return []time.Time{k.Earliest, k.Latest}
+	}
+	return []time.Time{deadline, k.Latest}
+}
+
+func (k ProbeKill) wasThrottledUntil(decision time.Time) bool {
+	failingFor := min(k.Probe.TimeToFail(), decision.Sub(k.Started))
+	wasMostlyThrottled := k.throttledShare(decision, failingFor) >= limit.ExplainsRestartPercent/100.0
+	wasStillThrottled := k.throttledShare(decision, min(finalSpan, failingFor)) >= stillThrottledShare
+
+	return wasMostlyThrottled && wasStillThrottled
+}
+
+// throttledEachCommand reports whether every failed run of an exec probe can have been throttled until its timeout.
+func (k ProbeKill) throttledEachCommand() bool {
+	const minShareOfTimeout = 0.8 // A sample can cut off the end of a run.
+
+	return k.Probe.IsExec && slices.ContainsFunc(k.possibleDecisions(), func(decision time.Time) bool {
+		for run := range time.Duration(max(k.Probe.Failures, 1)) {
+			end := decision.Add(-run * k.Probe.Interval())
+			if k.Throttled(end.Add(-k.Probe.Interval()), end).Seconds() < minShareOfTimeout*max(k.Probe.Timeout.Seconds(), 1) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+func (k ProbeKill) throttledShare(end time.Time, length time.Duration) float64 {
+	return k.Throttled(end.Add(-length), end).Seconds() / length.Seconds()
+}
