@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,16 +33,43 @@ func FixesForUse(use *v1alpha1.QuotaUse) List {
 		return nil
 	}
 
-	switch {
+	switch runtime := runtimeFixes(use); {
 	case use.ProbePercent >= minProbePercent:
 		text := fmt.Sprintf("The %s probe's command used %.0f%% of the CPU time. Use a cheaper command, or a TCP, HTTP or gRPC probe.",
 			cmp.Or(strings.Join(use.Probes, " or "), "exec"), use.ProbePercent)
 		return List{{Kind: Probe, Text: text}}
 	case use.GCPercent >= minGCPercent && largestGroup(use).Kind == event.QuotaJVMGC:
 		text := fmt.Sprintf("The JVM's GC and VM threads used %.0f%% of all CPU time. Check whether the heap is too small (-Xmx).", use.GCPercent)
-		return List{{Kind: Heap, Text: text}}
+		return List{{Kind: Heap, Text: text}}.With(runtime...)
+	default:
+		return runtime
+	}
+}
+
+// erlangThread matches the names of Erlang's schedulers up to OTP 25, and from OTP 26. A star stands for a number.
+var erlangThread = regexp.MustCompile(`^(\*_(scheduler|dirty_)|erts_(sched|dcpus|dios)_)`)
+
+// runtimeFixes points to the settings of a runtime whose own threads have used most of the CPU time.
+func runtimeFixes(use *v1alpha1.QuotaUse) List {
+	const mostPercent = 50
+
+	var erlang, jvm float64
+	for _, g := range use.Groups {
+		switch {
+		case g.Kind == event.QuotaJVMGC, g.Kind == event.QuotaJVMCompiler:
+			jvm += g.Percent
+		case g.Kind == event.QuotaThreads && erlangThread.MatchString(g.Name):
+			erlang += g.Percent
+		}
 	}
 
+	switch {
+	case erlang > mostPercent:
+		return List{{Kind: Threads, Text: fmt.Sprintf("Erlang's schedulers used %.0f%% of the CPU time. "+
+			"Idle schedulers spin, so try +sbwt none +sbwtdcpu none +sbwtdio none.", erlang)}}
+	case jvm > mostPercent:
+		return List{{Kind: Threads, Text: fmt.Sprintf("The JVM's own threads used %.0f%% of the CPU time. Fewer threads may help.", jvm)}}
+	}
 	return nil
 }
 
