@@ -310,3 +310,29 @@ func TestAPodLevelLimitGetsItsContainersDrops(t *testing.T) {
 	assert.Zero(t, inherits.out.DroppedDatagramsPerSecond)
 	assert.Equal(t, 70.0, hasOwnLimit.out.DroppedDatagramsPerSecond)
 }
+
+func TestTheLimitForLostDatagramsFollowsTheLoss(t *testing.T) {
+	const µs, ms = time.Microsecond, time.Millisecond
+
+	for name, c := range map[string]struct {
+		receiver
+		need float64
+	}{
+		"a steady load that loses a third": {receiver{arriving: steady(150), cost: 200 * µs}, 0.03},
+		"a steady load that loses 90%":     {receiver{arriving: steady(1000), cost: 200 * µs}, 0.2},
+		"peaks of half a second":           {receiver{arriving: bursts(600, 500*ms, 5*time.Second), cost: 100 * µs}, 0.12},
+		"peaks of three seconds":           {receiver{arriving: bursts(1200, 3*time.Second, 20*time.Second), cost: 200 * µs}, 0.08},
+		"short bursts that lose 80%":       {receiver{arriving: bursts(1500, 100*ms, 4110*ms), cost: 20 * µs}, 0.3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startReceiver(20)
+			s.Needed = true
+
+			last, _ := s.receive(t, 310, &c.receiver)
+			require.Positive(t, last.DroppedDatagramsPerSecond)
+			assert.GreaterOrEqual(t, last.Needed.Recommended, c.need)
+			assert.LessOrEqual(t, last.Needed.Recommended, 4*c.need)
+			assert.True(t, last.Needed.Step)
+		})
+	}
+}

@@ -52,6 +52,14 @@ func (in intervals) endingAfter(at time.Duration) intervals {
 	return in[i:]
 }
 
+// contain reports whether one of the sorted intervals includes the given time.
+func (in intervals) contain(at time.Duration) bool {
+	const maxCgroups = 3 // a container, its pod and a nested cgroup
+
+	next := in.endingAfter(at)
+	return slices.ContainsFunc(next[:min(len(next), maxCgroups)], func(i interval) bool { return i.start() <= at })
+}
+
 // deniedDuring returns the CPU time in ns that the union of the sorted intervals denied during a period.
 func (in intervals) deniedDuring(p trace.Period) (total float64) {
 	end := p.Start + p.Length

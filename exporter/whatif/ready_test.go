@@ -42,3 +42,23 @@ func TestAThrottledHelperIsNoSecondThread(t *testing.T) {
 		assert.Equal(t, c.want, n.Recommended(), name)
 	}
 }
+
+// A Go server works for 36 periods at a time. In some of them, its runtime's monitor thread wakes up on the other CPU.
+func TestAHelperInSomePeriodsOfABurstIsNoSecondThread(t *testing.T) {
+	for _, helperEvery := range []time.Duration{1, 2, 5} {
+		var n Needs
+		for i := range time.Duration(610) {
+			p := trace.Period{Start: i * 100 * ms, Length: 100 * ms, Quota: 25 * ms, Used: ms}
+			if p.Throttled = i%75 < 36; p.Throttled {
+				p.Used = p.Quota
+				p.ThrottledFor = 74 * ms
+				p.Denied = p.ThrottledFor
+			}
+			if i%helperEvery == 0 {
+				p.Denied *= 2
+			}
+			n.Add(p, false, Bounds{CPUs: 2})
+		}
+		assert.InDelta(t, 1, n.Recommended(), 1e-9, "a helper in every %d. period", int(helperEvery))
+	}
+}

@@ -2,6 +2,7 @@ package whatif
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -32,29 +33,56 @@ func TestTheLimitCoversATimersBurstAtEveryPhase(t *testing.T) {
 	}
 }
 
-func TestOnlyFrequentIsolatedBurstsAreJoined(t *testing.T) {
-	const quotaMs, burstMs, untilMs = 50.0, 80.0, 125e3
+func TestATimersBurstIsCoveredOrTheLimitIsAStep(t *testing.T) {
+	const burstMs, untilMs = 80.0, 61e3
 
 	for name, c := range map[string]struct {
-		everyMs, steadyMs float64
-		want              float64
+		everyMs, steadyMs, quotaMs float64
+		threads                    int
 	}{
-		"idle between the bursts":  {1000, 0, 0.8},
-		"a little background work": {1000, 1, 0.83},
-		"busy between the bursts":  {1000, 10, 0},
-		"bursts within the budget": {11000, 1, 0},
-		"too few bursts to judge":  {20000, 0, 0},
+		"idle between the bursts":   {1000, 0, 30, 1},
+		"busy between the bursts":   {1000, 10, 30, 1},
+		"rare bursts":               {12000, 0, 30, 1},
+		"too few bursts to judge":   {25000, 0, 30, 1},
+		"a limit that is far above": {1000, 5, 400, 1},
+		"two threads":               {1000, 0, 30, 2},
 	} {
-		var jobs []simJob
-		for at := 0.0; at < untilMs; at += simPeriod {
-			jobs = append(jobs, simJob{at, c.steadyMs})
-			if int(at)%int(c.everyMs) == 0 {
-				jobs = append(jobs, simJob{at + 80, burstMs}) // 20 ms run before the period ends.
+		for arrival := 0.0; arrival < simPeriod; arrival += 10 {
+			var jobs []simJob
+			for at := 0.0; at < untilMs; at += simPeriod {
+				if c.steadyMs > 0 {
+					jobs = append(jobs, simJob{at, c.steadyMs})
+				}
+				if int(at)%int(c.everyMs) == 0 {
+					jobs = append(jobs, slices.Repeat([]simJob{{at + arrival, burstMs}}, c.threads)...)
+				}
 			}
+
+			var n Needs
+			for _, p := range simulate(jobs, c.threads, c.quotaMs, untilMs) {
+				n.Add(p, false, Bounds{CPUs: 8})
+			}
+			n.Close()
+
+			need := (float64(c.threads)*burstMs + c.steadyMs) / simPeriod
+			isHonestStep := c.threads > 1 && n.IsStep()
+			assert.True(t, n.Recommended() >= need || isHonestStep, "%s, arrival at %g ms: %g cores", name, arrival, n.Recommended())
 		}
+	}
+}
 
-		o := Observe(simulate(jobs, 1, quotaMs, untilMs), Bounds{CPUs: 2})
+func TestRandomBurstsAreNotJoined(t *testing.T) {
+	random := rand.New(rand.NewPCG(3, 4))
 
-		assert.InDelta(t, c.want, o.bursts.need(Target*float64(o.Periods)), 0.01, name)
+	var jobs []simJob
+	for at := 0.0; at < 120e3; at += simPeriod {
+		jobs = append(jobs, simJob{at, 10})
+		if random.IntN(20) == 0 {
+			jobs = append(jobs, simJob{at + 80, 80})
+		}
+	}
+
+	for _, quotaMs := range []float64{50, 200} {
+		assert.Zero(t, Observe(simulate(jobs, 1, quotaMs, 120e3), Bounds{CPUs: 2}).bursts, "at a quota of %g ms", quotaMs)
 	}
 }
