@@ -169,7 +169,8 @@ func TestEveryFieldIsRead(t *testing.T) {
 			*birth.Complete, birth.IptablesRules = false, nil
 		}
 		if restart, ok := made.(*ContainerRestart); ok {
-			restart.OOMNode = nil // It excludes AtParentMemoryLimit.
+			restart.OOMNode = nil           // It excludes AtParentMemoryLimit.
+			restart.PausedBootSeconds = nil // It excludes AnsweredSeconds.
 		}
 		body, err := json.Marshal(made)
 		require.NoError(t, err)
@@ -198,7 +199,7 @@ func TestEveryFieldIsRead(t *testing.T) {
 			assert.Equal(t, e.Contention, s.Contention)
 			assert.Equal(t, e.Process, s.Process)
 			assert.Equal(t, e.ThrottledSidecar, s.ThrottledSidecar)
-			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-5, "Head, Contention, Process, ThrottledSidecar and OOMNode add no values")
+			assert.Len(t, s.Values, reflect.TypeOf(*e).NumField()-6, "Head, Contention, Process, ThrottledSidecar, OOMNode and PausedBootSeconds add no values")
 		}
 		assert.Equal(t, made.About(), s.Head)
 	}

@@ -47,7 +47,7 @@ func TestRestartAfterAFailedProbe(t *testing.T) {
 		{"connection refused from the start", RestartByLimit, merged(probe, values{"probe_killed": 1, "probe_failed": 3, "stopped_percent": 87}),
 			killed + limit, "started so slowly", Medium},
 		{"retries after the boot", RestartByProbe, merged(probe, values{"probe_killed": 1, "probe_failed": 3, "stopped_percent": 87, "paused_boot_seconds": 11}),
-			killed + "The cause is unknown. The boot was throttled for 11 s, but with pauses", "", ""},
+			killed + "The cause is unknown. The boot was throttled for 11 s, but with pauses, so the container may have waited for something else. See kubectl logs --previous. Waiting for a CPU was not measured.", "", ""},
 		{"a costly probe times out after the boot", RestartByLimit, merged(timedOut, values{"stopped_percent": 87, "paused_boot_seconds": 11}),
 			killed + limit, "started so slowly", Medium},
 		{"a proxy turns the timeout into status 500", RestartByLimit, merged(probe, values{"probe_killed": 1, "probe_failed": 3, "stopped_percent": 87, "stopped_before_percent": 0}),

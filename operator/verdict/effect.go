@@ -10,6 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
@@ -129,7 +130,9 @@ func IsRecorded(c *v1alpha1.WorkloadChange) bool { return c.After.Restarts != ni
 // MeetsBudget reports whether the final measurement of a change shows almost no throttling.
 func MeetsBudget(c v1alpha1.WorkloadChange) bool {
 	throttled := time.Duration(ptr.Deref(c.MeasuredStopSeconds, 0) * float64(time.Second))
-	return c.MeasuredPercentage != nil && whatif.Enough(*c.MeasuredPercentage/100, throttled)
+	isBrief := throttled > 0 && limit.IsBrief(c.LimitCores, throttled, limit.Period)
+
+	return c.MeasuredPercentage != nil && (isBrief || whatif.Enough(*c.MeasuredPercentage/100, throttled))
 }
 
 // AwaitsProof reports whether a recent change seems to be enough, but has not been measured in all replicas

@@ -179,3 +179,13 @@ func TestTheNeedCoversEveryRunningReplica(t *testing.T) {
 		assert.Equal(t, c.want, meter.Worst().Need, name)
 	}
 }
+
+func TestBriefThrottlingAtWholeCoresMeetsTheBudget(t *testing.T) {
+	change := func(cores, throttledSeconds float64) v1alpha1.WorkloadChange {
+		return v1alpha1.WorkloadChange{LimitCores: cores, MeasuredPercentage: new(14.0), MeasuredStopSeconds: &throttledSeconds}
+	}
+
+	assert.True(t, MeetsBudget(change(2, 0.002)))
+	assert.False(t, MeetsBudget(change(2, 0.02)))
+	assert.False(t, MeetsBudget(change(1.9, 0.002)))
+}

@@ -26,7 +26,7 @@ func TestWithoutInstallation(t *testing.T) {
 	}
 	b := newBed(t)
 	loads := []surveytest.Load{
-		{Namespace: "shop", Deployment: "db", Node: "n1", Limit: 0.6, Usage: 0.41, Share: 0.3, Wanted: 1.1},
+		{Namespace: "shop", Deployment: "db", Node: "n1", Limit: 0.6, Usage: 0.41, Share: 0.3, Wanted: 1.115},
 		{Namespace: "shop", Deployment: "web", Node: "n2", Limit: 0.2, Usage: 0.09, Share: 0.8, Wanted: 1, PodShare: 0.5},
 		{Namespace: "shop", Deployment: "calm", Node: "n2", Limit: 2, Usage: 0.016},
 		{Namespace: "shop", Deployment: "free", Node: "n2", Usage: 0.3},
@@ -53,7 +53,7 @@ func TestWithoutInstallation(t *testing.T) {
 		t.Log(out)
 		assert.Empty(t, stderr, "progress is only for terminals")
 		assert.Equal(t, ranking, column(out, "WORKLOAD"))
-		assert.Equal(t, []string{"1300m", "1400m", "2500m"}, column(out, "LIMIT TO TRY"))
+		assert.Equal(t, []string{"1000m", "1400m", "2000m"}, column(out, "LIMIT TO TRY"))
 		assert.Contains(t, out, "Could not measure 2 containers because the node did not respond.")
 		assert.Contains(t, b.output(t, "-A -o wide --window 1s"), "did not respond: broken, locked.")
 		assert.Contains(t, b.output(t, "show deploy/calm -n shop"), "Container app is not throttled, limit 2000m, usage 16m.")
@@ -70,8 +70,8 @@ func TestWithoutInstallation(t *testing.T) {
 		t.Log(out)
 		assert.Equal(t, ranking, column(out, "WORKLOAD"))
 		assert.Equal(t, []string{"90m", "410m", "500m"}, column(out, "USAGE"))
-		assert.Equal(t, "~1100m", column(out, "LIMIT TO TRY")[0])
-		assert.Regexp(t, `^~1[67]00m$`, column(out, "LIMIT TO TRY")[1])
+		assert.Equal(t, "~1000m", column(out, "LIMIT TO TRY")[0])
+		assert.Equal(t, "~1000m", column(out, "LIMIT TO TRY")[1])
 		assert.Equal(t, []string{"(short history) (missing metric)", "(short history)"}, column(out, "NOTES")[:2])
 		out = b.output(t, "show deploy/web -n shop -o json --from prometheus"+prometheus)
 		assert.Contains(t, out, `"cpuLimitLowerBoundCores": 0.2`)

@@ -138,7 +138,7 @@ func testHistory(t *testing.T, b *bed) {
 	assert.ElementsMatch(t, []string{"deployment/noon", "deployment/resized"}, column(out, "WORKLOAD"), out)
 	assert.Equal(t, []string{"80%", "80%"}, column(out, "THROTTLED"))
 	assert.Equal(t, []string{"100m", "100m"}, column(out, "USAGE"))
-	assert.Equal(t, []string{"~1300m", "~1300m"}, column(out, "LIMIT TO TRY"))
+	assert.Equal(t, []string{"~1000m", "~1000m"}, column(out, "LIMIT TO TRY"))
 	assert.Regexp(t, `worst hour\.\n.*\n.* in only (9|10) of the last 24 hours`, out)
 	assert.Contains(t, b.output(t, "show deploy/noon"+flags), "of the last 24 hours")
 	assert.Contains(t, out, "Could not measure 1 container because the throttling counters are missing: history/absent-5d4f-0 (app).")
@@ -147,7 +147,7 @@ func testHistory(t *testing.T, b *bed) {
 	out = b.output(t, "-n earlier -o wide --prometheus-cluster eu"+source)
 	assert.Equal(t, []string{"deployment/replaced", "cronjob/nightly"}, column(out, "WORKLOAD"), out)
 	assert.Equal(t, []string{"replaced-5d4f-10000", "nightly-29000000-abcde"}, column(out, "WORST POD"), out)
-	assert.Equal(t, 2, strings.Count(out, "  ~1300m"), out)
+	assert.Equal(t, 2, strings.Count(out, "  ~1000m"), out)
 
 	out = b.output(t, "-n young --prometheus-cluster eu"+source)
 	assert.Equal(t, []string{"-"}, column(out, "USAGE"), "one sample does not show the usage")
@@ -158,7 +158,7 @@ func testHistory(t *testing.T, b *bed) {
 		return
 	}
 	require.NoError(t, b.api.SubResource("resize").Patch(t.Context(), resized.Pod(),
-		client.RawPatch(types.StrategicMergePatchType, []byte(`{"spec": {"containers": [{"name": "app", "resources": {"limits": {"cpu": "1300m"}}}]}}`))))
+		client.RawPatch(types.StrategicMergePatchType, []byte(`{"spec": {"containers": [{"name": "app", "resources": {"limits": {"cpu": "1000m"}}}]}}`))))
 	out = b.output(t, flags)
 	assert.Equal(t, []string{"deployment/noon"}, column(out, "WORKLOAD"), out)
 	assert.Contains(t, out, "because the CPU limit has just changed: history/resized-5d4f-0 (app).")

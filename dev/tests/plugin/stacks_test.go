@@ -169,7 +169,7 @@ func TestEveryStackGivesTheSameList(t *testing.T) {
 			assert.Equal(t, []string{"web: 40%, 0.10 cores", "dns: 20%, 0.30 cores", "calm: 0%, 0.05 cores"}, list)
 			assert.Equal(t, 3, store.HoursWithData())
 			if !c.lacksSeconds {
-				assert.Equal(t, []float64{1.1, 1.3}, estimates)
+				assert.Equal(t, []float64{1, 1}, estimates)
 			}
 		})
 	}

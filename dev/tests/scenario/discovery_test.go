@@ -37,7 +37,7 @@ func testWithoutKubelets(t *testing.T, e *env) {
 	var table string
 	e.until(t, 2*time.Minute, "the sample in the viewer's list", func(t T) {
 		table = must(e.Shell(ctx, root, "KUBECONFIG="+kubeconfig+" kubectl gossip -A"))(t)
-		require.Regexp(t, `\nviewed +deployment/sample +app +1 +200m +[1-9]\d+m .* ~1100m\n`, table)
+		require.Regexp(t, `\nviewed +deployment/sample +app +1 +200m +[1-9]\d+m .* ~1000m\n`, table)
 	})
 	t.Logf("kubectl gossip -A\n%s", table)
 	assert.Contains(t, table, "from Service monitoring/prometheus-operated:9090.")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -34,9 +35,9 @@ type slowed struct {
 func testInstalled(t *testing.T, e *env) {
 	e.Patience = 1
 	all := []*slowed{
-		{name: "threads", limit: "200m", load: []string{"-busy=1s", "-idle=3s", "-threads=8"}, enough: "2100m"},
-		{name: "loop", limit: "100m", load: []string{"-shape=closed-loop"}, enough: "1100m"},
-		{name: "checkout", limit: "200m", load: []string{"-busy=1s", "-idle=3s", "-threads=1"}, enough: "1100m"},
+		{name: "threads", limit: "200m", load: []string{"-busy=1s", "-idle=3s", "-threads=8"}, enough: "2000m"},
+		{name: "loop", limit: "100m", load: []string{"-shape=closed-loop"}, enough: "1000m"},
+		{name: "checkout", limit: "200m", load: []string{"-busy=1s", "-idle=3s", "-threads=1"}, enough: "1000m"},
 	}
 	for _, s := range all {
 		c := load("app", s.limit, s.load...)
@@ -162,7 +163,8 @@ func (s *slowed) setLimit(t *testing.T) {
 		require.GreaterOrEqual(t, periods, 1500.0)
 	})
 	note(t, "%s: the finding is Resolved, and the pods are throttled in %.0f of %.0f periods, for a total of %.0f ms", command, throttled, periods, 1000*seconds)
-	assert.Less(t, throttled/periods, limit.Budget, s.name)
+	isBrief := seconds < throttled*limit.BriefShare*limit.Period.Seconds() // Each load gets a whole number of cores.
+	assert.True(t, throttled/periods < limit.Budget || isBrief, s.name)
 }
 
 // comparesWithPrediction waits until the operator has measured the throttling at the new limit.
@@ -175,7 +177,7 @@ func (s *slowed) comparesWithPrediction(t *testing.T) {
 	change := w.Status.Changes[0]
 	assert.Equal(t, w.Spec.Evidence.RecommendedIsStep, change.PredictedPercentage == nil, "only a step has no prediction")
 	note(t, "%s: %s", s.name, workload.Summary(change))
-	assert.Less(t, *change.MeasuredPercentage/100, limit.Budget)
+	assert.True(t, verdict.MeetsBudget(change))
 	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
 	assert.Contains(t, s.kubectl(t, "gossip", "show", "deployment/"+s.name, "-n", s.name), "is enough (now "+s.enough+")")
 }

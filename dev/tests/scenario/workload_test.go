@@ -121,8 +121,8 @@ func testSaturated(t *testing.T, e *env) {
 		require.True(t, w.Status.Phase == v1alpha1.Active && w.Spec.Finding == v1alpha1.LimitUntold, "the finding is %s, %s", w.Status.Phase, w.Spec.Finding)
 	})
 	r, needed := w.Status.Recommendations, w.Spec.Evidence.NeededCPULimitCores
-	require.True(t, len(r) > 0 && r[0].Action == "raise_and_remeasure" && r[0].SuggestedValue == "1100m" && needed == nil, "%s recommends %+v, and needs %v", w.Name, r, needed)
-	note(t, "%s: %s; the next step is 1100m", w.Name, strings.Join(w.Spec.Insights, "; "))
+	require.True(t, len(r) > 0 && r[0].Action == "raise_and_remeasure" && r[0].SuggestedValue == "1000m" && needed == nil, "%s recommends %+v, and needs %v", w.Name, r, needed)
+	note(t, "%s: %s; the next step is 1000m", w.Name, strings.Join(w.Spec.Insights, "; "))
 }
 
 // runningOf waits until a Deployment has exactly its desired pods and all of them run. It returns
