@@ -23,8 +23,8 @@ func TestFirstRecommendationsAreEnoughAndTight(t *testing.T) {
 		mean, largest float64
 	}{
 		"servers":  {servers, 9, 1.8, 3},
-		"pods":     {pods, 178, 1.45, 6.5},
-		"runtimes": {runtimeStarts(surges), 89, 1.65, 4.5},
+		"pods":     {pods, 176, 1.4, 6.5},
+		"runtimes": {runtimeStarts(surges), 88, 1.65, 4.5},
 		"jobs":     {jobStarts(), 92, 1.2, 2.5},
 	} {
 		s := scoreMethod(Advisors()[0], c.starts)

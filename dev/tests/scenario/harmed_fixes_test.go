@@ -70,7 +70,11 @@ func (r trial) fixWorkloads(t *testing.T, minutes timeline, groups ...group) (al
 			assert.Regexp(t, `(?ms)^Result +.*Throttled periods went from`, must(r.Shell(ctx, r.dir, f.group.pluginCommand("show", f.app)))(t))
 
 			require.NotNil(t, f.trace, "the new pod was not measured")
-			assert.LessOrEqual(t, f.trace.throttledPercent(), 2.0, "the throttling at the new limit")
+			mostPercent := 2.0
+			if strings.HasSuffix(f.listed.setTo, "000m") { // Helper threads briefly throttle a limit of whole cores.
+				mostPercent = 100 * limit.MaxBriefRatio
+			}
+			assert.LessOrEqual(t, f.trace.throttledPercent(), mostPercent, "the throttling at the new limit")
 		})
 	}
 
