@@ -321,7 +321,7 @@ func TestOneNumberWithACustomBudget(t *testing.T) {
 	s := story{budget: "0.05", end: 30 * minute, more: `  workload:kernel_gossip_cpu_limit_needed_cores:quantile1h{namespace="shop",workload="web",workload_kind="Deployment",container="app",phase="running",budget="0.05"} 0.431` + "\n"}
 	s.run("web-0", 0, forever, always(busy(0.2, 0.8, 0.4)))
 	l := s.play(t)
-	l.holds(t, 6, 30, "LimitTooLow info 500m")
+	l.holds(t, 6, 30, "LimitTooLow warning 500m")
 	assert.InDelta(t, 0.5, l[30].recorded, 1e-9)
 	assert.Contains(t, l[30].advice().Reason, "at most 5%")
 }
