@@ -56,6 +56,7 @@ type lossyEpisode struct {
 type loss struct {
 	episodes    []lossyEpisode
 	workPerDrop float64 // in ns
+	maxWork     float64 // per slot, or 0 for no bound
 }
 
 // measureLoss takes sorted drops, and the throttled intervals of all cgroups that enforce the limit.
@@ -86,7 +87,9 @@ func (t *timeline) measureLoss(drops []Drops, union intervals) (l loss) {
 	switch {
 	case dropped == 0:
 	case rate == 0:
+		// An assumption about the typical burst says nothing about an outlier, whose buffer was already full.
 		l.workPerDrop = used / assumedDeliveredPerDrop / dropped
+		l.maxWork = l.medianWork(t)
 	default:
 		delivered := max(arrived-dropped, minDeliveredShare*dropped)
 		l.workPerDrop = usedLater / delivered
@@ -133,7 +136,22 @@ func (l loss) workPerSlot(t *timeline, e lossyEpisode) (work float64, slots int)
 	periods := max(1, float64(e.arrivedFor)/float64(t.periodLength))
 	total := lossMargin * (t.usedIn(e.episode) + e.dropped*l.workPerDrop)
 
-	return total / periods, min(int(periods), e.to-e.from)
+	work = total / periods
+	if l.maxWork > 0 {
+		work = min(work, l.maxWork)
+	}
+
+	return work, min(int(periods), e.to-e.from)
+}
+
+func (l loss) medianWork(t *timeline) float64 {
+	all := make([]float64, len(l.episodes))
+	for i, e := range l.episodes {
+		all[i], _ = l.workPerSlot(t, e)
+	}
+	slices.Sort(all)
+
+	return all[len(all)/2]
 }
 
 // correct replaces the demand of the lossy episodes, whose drops show that the work did not arrive at once.
