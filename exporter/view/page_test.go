@@ -468,7 +468,9 @@ func TestVerdict(t *testing.T) {
 		{"a neighbour", waiting(sampler.Neighbour{Namespace: "ci", Pod: "build-1", Container: "make"}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by a pod in another namespace."}},
 		{"the node", waiting(sampler.Neighbour{Container: sampler.NodeNeighbour}), []string{"The container has waited for a CPU. Most of the waiting (75%) was caused by the node's own threads."}},
 	} {
-		t.Run(tc.name, func(t *testing.T) { assert.Equal(t, tc.want, append(describeThrottling(&tc.of), describeNeighbors(&tc.of)...)) })
+		t.Run(tc.name, func(t *testing.T) {
+			assert.Equal(t, tc.want, append(describeThrottling(&tc.of), describeNeighbors(&tc.of)...))
+		})
 	}
 }
 

@@ -52,5 +52,5 @@ func DescribeDenial(user *User, p Permission) string {
 	if p.Namespace != "" {
 		binding = "RoleBinding"
 	}
-	return user.Name + " may not " + p.Right.String() + "; grant it the ClusterRole " + p.role + " with a " + binding
+	return user.Name + " may not " + p.String() + "; grant it the ClusterRole " + p.role + " with a " + binding
 }

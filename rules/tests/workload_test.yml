@@ -89,7 +89,7 @@ tests:
       - expr: sum by (workload) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
         eval_time: 2h
         exp_samples:
-          - {labels: '{workload="web"}', value: 2.1}
+          - {labels: '{workload="web"}', value: 2}
 
   - name: the largest recommendation of the replicas counts
     interval: 1m

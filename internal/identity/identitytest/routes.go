@@ -1,6 +1,7 @@
 package identitytest
 
 import (
+	"context"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -146,7 +147,7 @@ func (route Route) newRequest(client clients, name string) *http.Request {
 		method = http.MethodPost
 	}
 
-	r := httptest.NewRequest(method, route.target, strings.NewReader(route.body))
+	r := httptest.NewRequestWithContext(context.Background(), method, route.target, strings.NewReader(route.body))
 	r.Header.Set("Content-Type", "application/json")
 	if client == local {
 		r.RemoteAddr = "127.0.0.1:1"
