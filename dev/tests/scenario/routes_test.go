@@ -152,7 +152,7 @@ func delayedRequestsAlert(t *testing.T) routedAlert {
 			} `json:"alert_rule_test"`
 		}
 	}
-	require.NoError(t, yaml.Unmarshal([]byte(read(t, "rules/tests/by_workload_test.yml")), &file))
+	require.NoError(t, yaml.Unmarshal([]byte(read(t, "rules/tests/alerts_test.yml")), &file))
 
 	for _, test := range file.Tests {
 		for _, c := range test.Cases {
