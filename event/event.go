@@ -147,6 +147,8 @@ type CPU struct {
 	// ThrottlingExplained reports that measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
+	// HarmUnknown reports that the exporter has no probe that could measure a delay.
+	HarmUnknown bool `json:"harm_unknown,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the limit. The time can include background
 	// work. It is nil unless the container's work keeps queuing, and traced requests don't describe that work.
 	// A value above 30 counts as Saturated.

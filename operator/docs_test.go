@@ -17,7 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
-//go:generate go test -vet=off -run "^Test(Docs|CRDReference)$" . -update-docs
+//go:generate go test -vet=off -run ^TestDocs$ . -update-docs
 
 var updateDocs = flag.Bool("update-docs", false, "write the tables into docs/")
 

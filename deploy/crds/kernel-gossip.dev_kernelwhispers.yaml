@@ -216,6 +216,10 @@ spec:
                     description: ExclusiveCPUs is true if the container is pinned
                       to as many CPUs as its limit.
                     type: boolean
+                  harmUnknown:
+                    description: HarmUnknown is true if the exporter has no probe
+                      that could measure a delay.
+                    type: boolean
                   kernelInstrumented:
                     description: |-
                       KernelInstrumented is true if values were measured with eBPF, not only read from

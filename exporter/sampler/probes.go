@@ -217,6 +217,7 @@ func (s *Sampler) totalOf(t *totals, group cgroup.ID) []uint64 {
 // joinProbeTotals copies the probes' totals into a group's Container. The totals can still grow
 // after the group is removed, because the BPF maps keep the events of its last second.
 func (s *Sampler) joinProbeTotals(st *state) {
+	st.out.HarmUnknown = !s.isAttached(bpf.ProbeDemand) && !s.isAttached(bpf.ProbeRequests)
 	if st.ended {
 		return
 	}

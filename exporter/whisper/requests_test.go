@@ -28,6 +28,7 @@ func TestAddDelay(t *testing.T) {
 		"a DNS server that polls itself": {
 			sampler.Container{KeepsQueuing: true, QueueSeconds: new(0.7), Delayed: &sampler.Delayed{Requests: 72}}, event.CPU{QueueSeconds: new(0.7)},
 		},
+		"no probes":          {sampler.Container{HarmUnknown: true}, event.CPU{HarmUnknown: true}},
 		"a syslog receiver":  {sampler.Container{DroppedDatagramsPerSecond: 150}, event.CPU{DroppedDatagramsPerSecond: 150}},
 		"only health checks": {sampler.Container{ProbesPerSecond: 2, Delayed: &sampler.Delayed{Requests: 124}}, event.CPU{}},
 		"rare requests": {

@@ -35,7 +35,7 @@ type Throttling struct {
 	ExceedsOwnBudget bool
 	CausedRestart    bool
 
-	// Foreign is true if no exporter has judged the container, as with Pixie's reports. Harm is then unknown.
+	// Foreign is true if no exporter could judge the container, as with Pixie's reports or without probes. Harm is then unknown.
 	Foreign bool
 	// Last is the previous severity at the same limit, or empty. Once it is critical, a lower threshold keeps it from flapping.
 	Last v1alpha1.Severity

@@ -19,7 +19,7 @@ func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec) Throttling {
 		UsedCores:       cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
 		LimitCores:      ptr.Deref(e.CPULimitCores, 0),
 		OnlyAtStart:     e.Starting,
-		Foreign:         spec.Source != v1alpha1.SourceEBPF,
+		Foreign:         spec.Source != v1alpha1.SourceEBPF || e.HarmUnknown,
 		Last:            spec.Severity,
 	}
 	if seconds := ptr.Deref(e.PeriodSeconds, 0); seconds > 0 {

@@ -11,19 +11,19 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 )
 
-type workloadEvidence = v1alpha1.Evidence
+type podEvidence = v1alpha1.Evidence
 
-func measured(e workloadEvidence) Throttling {
+func measured(e podEvidence) Throttling {
 	return ThrottlingOfPod(v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Workload: "deployment/web", Evidence: e})
 }
 
-func fromPixie(e workloadEvidence) Throttling {
+func fromPixie(e podEvidence) Throttling {
 	return ThrottlingOfPod(v1alpha1.KernelWhisperSpec{Source: "pixie", Evidence: e})
 }
 
 // throttledPod returns a minute at a limit of 100m.
-func throttledPod(percent, usedCores, throttledSeconds float64) workloadEvidence {
-	return workloadEvidence{
+func throttledPod(percent, usedCores, throttledSeconds float64) podEvidence {
+	return podEvidence{
 		ThrottlePercentage: &percent,
 		ActualCPUCores:     &usedCores,
 		ThrottledSeconds:   &throttledSeconds,
@@ -32,16 +32,16 @@ func throttledPod(percent, usedCores, throttledSeconds float64) workloadEvidence
 	}
 }
 
-func delayRequests(e *workloadEvidence) {
+func delayRequests(e *podEvidence) {
 	e.Requests = &v1alpha1.Requests{PerSecond: 2, SlowestSeconds: new(0.6), SlowestThrottledSeconds: new(0.5)}
 }
 
-func queueWork(e *workloadEvidence) { e.QueueSeconds = new(0.7) }
+func queueWork(e *podEvidence) { e.QueueSeconds = new(0.7) }
 
-func annotate(e *workloadEvidence) { e.LatencySensitive = true }
+func annotate(e *podEvidence) { e.LatencySensitive = true }
 
 func TestEachExcuseHasHarmedTwins(t *testing.T) {
-	type twins = map[string]func(*workloadEvidence)
+	type twins = map[string]func(*podEvidence)
 
 	startingJVM := throttledPod(60, 0.09, 30)
 	startingJVM.Starting = true
@@ -50,21 +50,21 @@ func TestEachExcuseHasHarmedTwins(t *testing.T) {
 	queueWork(&reloader)
 
 	for excuse, c := range map[Excuse]struct {
-		healthy workloadEvidence
+		healthy podEvidence
 		twins   twins
 	}{
 		OnlyTheStart: {startingJVM, twins{
 			"a new server loses 500 ms":         delayRequests,
-			"the throttling outlasts the start": func(e *workloadEvidence) { e.Starting = false },
+			"the throttling outlasts the start": func(e *podEvidence) { e.Starting = false },
 		}},
 		AlmostNoTime: {throttledPod(60, 0.02, 0.1), twins{
 			"the little time delays requests":   delayRequests,
-			"the work takes four times as long": func(e *workloadEvidence) { *e = throttledPod(60, 0.02, 3.6) },
-			"the time is unknown":               func(e *workloadEvidence) { e.ThrottledSeconds = nil },
+			"the work takes four times as long": func(e *podEvidence) { *e = throttledPod(60, 0.02, 3.6) },
+			"the time is unknown":               func(e *podEvidence) { e.ThrottledSeconds = nil },
 		}},
 		NearlyIdle: {reloader, twins{
 			"a quiet server is slow":              delayRequests,
-			"the usage is unknown":                func(e *workloadEvidence) { e.ActualCPUCores = nil },
+			"the usage is unknown":                func(e *podEvidence) { e.ActualCPUCores = nil },
 			"somebody waits for a quiet consumer": annotate,
 		}},
 	} {
@@ -94,8 +94,8 @@ func TestBelowTheThresholds(t *testing.T) {
 }
 
 func TestOnlyHarmIsAboveInfo(t *testing.T) {
-	saturate := func(e *workloadEvidence) { e.Saturated = true }
-	annotateQueue := func(e *workloadEvidence) {
+	saturate := func(e *podEvidence) { e.Saturated = true }
+	annotateQueue := func(e *podEvidence) {
 		queueWork(e)
 		annotate(e)
 	}
@@ -103,7 +103,7 @@ func TestOnlyHarmIsAboveInfo(t *testing.T) {
 	for name, c := range map[string]struct {
 		source   v1alpha1.Source
 		workload string
-		change   func(*workloadEvidence)
+		change   func(*podEvidence)
 		want     v1alpha1.Severity
 	}{
 		"a delayed server":        {v1alpha1.SourceEBPF, "deployment/web", delayRequests, Critical},
@@ -128,21 +128,21 @@ func TestOnlyARestartByTheLimitIsCritical(t *testing.T) {
 }
 
 func TestNoiseAtAThresholdChangesTheSeverityOnce(t *testing.T) {
-	harmed := func(percent float64) workloadEvidence {
+	harmed := func(percent float64) podEvidence {
 		e := throttledPod(percent, 0.09, 30)
 		delayRequests(&e)
 		return e
 	}
 
 	for name, c := range map[string]struct {
-		below, above, farBelow workloadEvidence
+		below, above, farBelow podEvidence
 		low, high              v1alpha1.Severity
 	}{
 		"80% of periods": {harmed(72), harmed(82), harmed(50), Warning, Critical},
 	} {
 		spec := v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF}
 		var got []v1alpha1.Severity
-		for _, e := range []workloadEvidence{c.below, c.above, c.below, c.farBelow} {
+		for _, e := range []podEvidence{c.below, c.above, c.below, c.farBelow} {
 			spec.Evidence = e
 			spec.Severity = ThrottlingOfPod(spec).Severity()
 			got = append(got, spec.Severity)
@@ -188,14 +188,14 @@ func TestOtherCausesAreNoHarmByTheLimit(t *testing.T) {
 func TestWorseEvidenceNeverLowersTheSeverity(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	pick := func(values ...float64) float64 { return values[random.IntN(len(values))] }
-	steps := []func(*workloadEvidence){
-		func(e *workloadEvidence) {
+	steps := []func(*podEvidence){
+		func(e *podEvidence) {
 			e.ThrottlePercentage = new(min(100, *e.ThrottlePercentage+30*random.Float64()))
 		},
-		func(e *workloadEvidence) { e.ThrottledSeconds = new(5 * *e.ThrottledSeconds) },
-		func(e *workloadEvidence) { e.RareRequestDelaySeconds = new(3 * *e.RareRequestDelaySeconds) },
-		func(e *workloadEvidence) { e.Saturated = true },
-		func(e *workloadEvidence) { e.Starting = false },
+		func(e *podEvidence) { e.ThrottledSeconds = new(5 * *e.ThrottledSeconds) },
+		func(e *podEvidence) { e.RareRequestDelaySeconds = new(3 * *e.RareRequestDelaySeconds) },
+		func(e *podEvidence) { e.Saturated = true },
+		func(e *podEvidence) { e.Starting = false },
 		queueWork,
 		delayRequests,
 		annotate,
@@ -212,5 +212,14 @@ func TestWorseEvidenceNeverLowersTheSeverity(t *testing.T) {
 			after := measured(e).Severity()
 			require.Equal(t, after, MaxSeverity(before, after), "run %d, step %d", run, step)
 		}
+	}
+}
+
+func TestAnExporterWithoutProbesCannotRuleOutHarm(t *testing.T) {
+	for harmUnknown, want := range map[bool]v1alpha1.Severity{false: Info, true: Warning} {
+		spec := v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Evidence: throttledPod(60, 0.09, 30)}
+		spec.Evidence.HarmUnknown = harmUnknown
+
+		assert.Equal(t, want, ThrottlingOfPod(spec).Severity())
 	}
 }

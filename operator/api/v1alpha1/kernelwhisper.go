@@ -353,6 +353,9 @@ type Evidence struct {
 	// ThrottlingExplained is true if measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`
+	// HarmUnknown is true if the exporter has no probe that could measure a delay.
+	// +optional
+	HarmUnknown bool `json:"harmUnknown,omitempty"`
 
 	// RequestsWithheld is the reason why the request measurements are absent. It is set if more
 	// than 10% of the requests could not be measured. The reason is "multiplexed" (HTTP/2, gRPC, UDP) or
