@@ -45,7 +45,39 @@ func Observations(w *v1alpha1.WorkloadWhisper) []v1alpha1.Observation {
 	if w == nil {
 		return nil
 	}
+
+	// A finding that a user has written or edited may have no observation.
+	if w.Status.Phase == v1alpha1.Active && len(w.Status.Observations) == 0 {
+		return []v1alpha1.Observation{observationInSpec(w)}
+	}
 	return w.Status.Observations
+}
+
+// observationInSpec derives an observation from the spec.
+func observationInSpec(w *v1alpha1.WorkloadWhisper) v1alpha1.Observation {
+	o := v1alpha1.Observation{
+		Source:     v1alpha1.ObservedByAlert,
+		Finding:    w.Spec.Finding,
+		Since:      ptr.Deref(w.Spec.DetectedAt, w.CreationTimestamp),
+		ObservedAt: ptr.Deref(w.Status.LastSeen, metav1.Time{}),
+		Unverified: w.Spec.Unverified,
+		Evidence:   w.Spec.Evidence,
+	}
+	if w.Status.ObservedGeneration == w.Generation { // Otherwise, anyone may have edited the spec.
+		o.Reporter = w.Status.Reporter
+	}
+
+	switch w.Status.Reason() {
+	case v1alpha1.ReasonMeasured:
+		o.Source = v1alpha1.ObservedByPrometheus
+	case v1alpha1.ReasonPodFindings:
+		o.Source = v1alpha1.ObservedByPods
+		if r := v1alpha1.ForCPULimit(w.Status.Recommendations); r != nil {
+			o.Confidence = r.Confidence
+		}
+	}
+
+	return o
 }
 
 // record applies reports to the stored observations. A report changes only the observation of its
