@@ -68,6 +68,7 @@ func TestAnotherPodOfTheSameName(t *testing.T) {
 	inBoth(t, func(t *testing.T, b *bed) {
 		first, second := from(event.SourcePixie, throttled(noon())), from(event.SourcePixie, throttled(noon().Add(time.Minute)))
 		first.PodUID, second.PodUID = "first", "second"
+		b.pass(time.Minute)
 		w := b.send(first, first, second)
 		assert.Equal(t, "second", w.Spec.PodUID)
 		assert.EqualValues(t, 1, w.Status.Occurrences, "a fresh object")

@@ -28,5 +28,5 @@ func TestAMeasuredFixComesBeforeTheCommand(t *testing.T) {
 
 	_, page := get(t, PageConfig{}, "", store.Findings{Whispers: []*v1alpha1.KernelWhisper{w}})
 	assert.Regexp(t, `(?s)(?i:check) the heap size.*to 950m.*Try first:</b> [^<]*86%.*Or raise the limit:</p><pre>kubectl patch`, page)
-	assert.NotContains(t, page, "Or try")
+	assert.NotRegexp(t, `Or try:</b> [^<]*heap`, page)
 }

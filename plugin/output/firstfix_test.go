@@ -68,7 +68,8 @@ func TestAMeasuredFixComesBeforeTheLimit(t *testing.T) {
 		"long collections with a sufficient heap": {
 			pod:      podThrottledBy(collectingJVM(55), 70),
 			headline: "Set " + setLimit,
-			facts:    `\nRun\s+kubectl .*1100m`,
+			facts:    `\nRun\s+kubectl .*1100m\nOr try +The JVM's own threads used 90%`,
+			fixes:    1,
 		},
 	} {
 		for _, p := range []Printer{{}, {Format: Wide}} {

@@ -125,7 +125,7 @@ func (e *env) checkOnlyCurrentRules(t *testing.T) {
 				case promv1.RecordingRule:
 					line = "record: " + rule.Name
 				}
-				require.True(t, strings.Contains(current.String(), line+"\n"), "the group %s still has the %s", group.Name, line)
+				require.Contains(t, current.String(), line+"\n", "the group %s still has the %s", group.Name, line)
 			}
 		}
 	})
