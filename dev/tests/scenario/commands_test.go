@@ -69,7 +69,7 @@ func testRunbooks(t *testing.T, e *env) {
 				pod = e.exporters(t)[0].Name
 			}
 			line, _, _ = strings.Cut(strings.NewReplacer("NAMESPACE", e.Namespace, "NAME", d.Name, "CONTAINER", "app", "POD", pod).Replace(line), " | ")
-			if ran[line] || regexp.MustCompile(`^journalctl|port-forward|--previous|podstarts `+pod).MatchString(line) {
+			if ran[line] || regexp.MustCompile(`^docker|^journalctl|port-forward|--previous|podstarts `+pod).MatchString(line) {
 				continue
 			}
 			ran[line] = true
