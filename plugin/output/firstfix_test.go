@@ -69,7 +69,6 @@ func TestAMeasuredFixComesBeforeTheLimit(t *testing.T) {
 			pod:      podThrottledBy(collectingJVM(55), 70),
 			headline: "Set " + setLimit,
 			facts:    `\nRun\s+kubectl .*1100m\nOr try +The JVM's own threads used 90%`,
-			fixes:    1,
 		},
 	} {
 		for _, p := range []Printer{{}, {Format: Wide}} {
@@ -80,7 +79,8 @@ func TestAMeasuredFixComesBeforeTheLimit(t *testing.T) {
 			headline, _, _ := strings.Cut(out.String(), "\n")
 			assert.Equal(t, c.headline, headline, name)
 			assert.Regexp(t, c.facts, out.String(), name)
-			assert.Equal(t, c.fixes, strings.Count(out.String(), "CPU time. "), "%s:\n%s", name, &out)
+			mentions := strings.Count(out.String(), "(-Xmx)") + strings.Count(out.String(), "Use a cheaper command")
+			assert.Equal(t, c.fixes, mentions, "%s:\n%s", name, &out)
 		}
 	}
 }
