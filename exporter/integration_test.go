@@ -619,7 +619,7 @@ func TestInvalidFlagsAreReported(t *testing.T) {
 	}{
 		"no such call":     {[]string{"--syscalls.names=read,opennat"}, `no system call "opennat"`},
 		"window too short": {[]string{"--throttle.window=1s"}, "--throttle.window=1s: must be between 5s and 10m"},
-		"operator's URL":   {[]string{"--whisper.url=operator:8080"}, "--whisper.url="},
+		"operator's URL":   {[]string{"--whisper.url=operator:8080"}, "--whisper.url must be a URL"},
 		"no cgroups there": {[]string{"--cgroup.root=" + t.TempDir(), "--kubernetes=off"}, "finding cgroups"},
 		"not in a cluster": {[]string{"--kubernetes=on"}, "--kubernetes=on"},
 		"unknown flag":     {[]string{"--colector.cpu"}, "colector.cpu"},

@@ -82,6 +82,7 @@ func (x *recommender) addCPULimit(d limit.Decision, plan change.Plan, warning st
 
 	if m.Tool != "" {
 		st.ManagedBy = &v1alpha1.Manager{Tool: string(m.Tool), Kind: m.Kind, Namespace: m.Namespace, Name: m.Name}
+		x.cluster.Manager = m // The changes that go with the limit belong in the same source.
 	}
 
 	x.blocked = plan.Obstacle != "" || obstacle != ""

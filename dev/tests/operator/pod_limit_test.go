@@ -138,7 +138,7 @@ func TestPodLevelLimit(t *testing.T) {
 	e.CPULimit, e.CPURequest, e.PodLimit = new(0.15), new(0.02), &event.PodLimit{Busiest: "app", Victims: []string{"log"}}
 	o.send(t, e)
 	assert.Contains(t, b.await(t, ns, sharingPod+"-kw", soon, active).Spec.Insights, victim)
-	assert.Contains(t, gossip("show", "deployment/web"), "Set the pod-level CPU limit to 750m (now 150m).")
+	assert.Contains(t, gossip("show", "deployment/web"), "You can set the pod-level CPU limit to 750m (now 150m).")
 
 	b.pollUntilFindings(t, sharingMetrics(t, now), now)
 	findings := &v1alpha1.WorkloadWhisperList{}

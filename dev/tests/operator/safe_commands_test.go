@@ -334,7 +334,7 @@ func (c *trial) follow(all []v1alpha1.Recommendation) uint64 {
 		case r.Action == "review_horizontal_pod_autoscaler":
 			target = r.SuggestedValue
 		case c.manager != "":
-			assert.Empty(t, r.Command)
+			assert.Empty(t, r.Command, c.manager)
 		case r.Command == "":
 			assert.True(t, c.constrained, "no command: %+v", r)
 			complete = false
