@@ -19,7 +19,9 @@ func TestWorkloadFindingHasTheDelayOfTheAlerts(t *testing.T) {
 	skipped := series("requests_skipped_total", "", "0+1000x92")
 	traced := series("requests_slower_total", `than="0"`, "0+1000x92") +
 		series("requests_slower_seconds_total", `than="0",spent="all"`, "0+270x92") +
-		series("requests_slower_seconds_total", `than="0",spent="throttled"`, "0+195x80 15600x11")
+		series("requests_slower_seconds_total", `than="0",spent="throttled"`, "0+195x80 15600x11") +
+		series("requests_slowest_seconds", `spent="all"`, "0.27x92") +
+		series("requests_slowest_seconds", `spent="throttled"`, "0.195x80 0x11")
 	verdict := func(evidence, seconds string) string {
 		return series("requests_is_server", "", "1x92") +
 			series("requests_harmful_delay_seconds", `workload="web",workload_kind="Deployment",evidence="`+evidence+`"`, seconds+"x80 0x11")
