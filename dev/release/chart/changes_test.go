@@ -9,8 +9,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"sigs.k8s.io/yaml"
-
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 const defaultClass = "kernel-gossip-exporter"
@@ -39,7 +37,7 @@ func TestPriorityClassCanBeChanged(t *testing.T) {
 	t.Parallel()
 	c := start(t)
 	const class = defaultClass
-	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", withoutCRDs, "--set=priorityClass.value=7,operator.priorityClassName="+class)
+	c.must("install", Release, baselineChart(t), "--create-namespace", withoutCRDs, "--set=priorityClass.value=7,operator.priorityClassName="+class)
 
 	for _, step := range []struct{ set, name, settings string }{
 		{"priorityClass.value=1000000", class + "-1000000-never", "1000000 Never"}, // The release's class with the plain name has the value 7.

@@ -10,7 +10,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 var deployTools = flag.Bool("deploy-tools", false, "run the tests with Argo CD and Helm 3")
@@ -34,7 +33,7 @@ func TestHelm3(t *testing.T) {
 	c.addMonitoringCRDs()
 
 	t.Log("an upgrade from the baseline, and its rollback")
-	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", "--set=monitoring.enabled=true,priorityClass.value=7")
+	c.must("install", Release, baselineChart(t), "--create-namespace", "--set=monitoring.enabled=true,priorityClass.value=7")
 	c.addForeignObjects(Namespace, nodes)
 	installed := c.listWorkloads()
 

@@ -131,7 +131,7 @@ func TestLife(t *testing.T) {
 	t.Parallel()
 	c := start(t)
 
-	c.must("install", Release, released(t, releases.Baseline), "--create-namespace", "--set=token.required=false")
+	c.must("install", Release, baselineChart(t), "--create-namespace", "--set=token.required=false")
 	c.awaitCRDs()
 	c.kubectl("", "create", "namespace", "shop")
 	c.kubectl(`apiVersion: kernel-gossip.dev/v1alpha1
@@ -198,9 +198,11 @@ spec: {signalType: cpu_throttle, podName: web-0, severity: warning, source: manu
 	})
 }
 
-// released extracts the chart of a released commit, and returns its directory.
-func released(t *testing.T, commit string) string {
+// baselineChart extracts the chart from which upgrades are tested, and returns its directory.
+func baselineChart(t *testing.T) string {
 	t.Helper()
+	const commit = releases.Baseline
+
 	return filepath.Join(checkOut(t, commit), "deploy", "chart")
 }
 

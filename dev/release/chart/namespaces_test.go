@@ -8,8 +8,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 const (
@@ -50,7 +48,7 @@ func (c cluster) listWorkloads() string {
 func TestHelmSparesForeignObjects(t *testing.T) {
 	t.Parallel()
 	c := start(t)
-	earlier := released(t, releases.Baseline)
+	earlier := baselineChart(t)
 
 	c.must("install", Release, earlier, "--create-namespace", withoutCRDs)
 	c.addForeignObjects(Namespace, nodes)

@@ -8,14 +8,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
 )
 
 // After an upgrade, each installation of the baseline equals a new installation.
 func TestUpgradesEndAtTheDefaults(t *testing.T) {
 	t.Parallel()
-	earlier := released(t, releases.Baseline)
+	earlier := baselineChart(t)
 	c := start(t)
 	c.addMonitoringCRDs()
 	describe := func() []string {
