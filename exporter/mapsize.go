@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/cilium/ebpf"
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/client-go/util/retry"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
@@ -41,16 +41,17 @@ func (o *options) readPodCapacity(ctx context.Context, nodes reported.Nodes) (ca
 	ctx, cancel := context.WithTimeout(ctx, nodeTimeout)
 	defer cancel()
 
-	// After a reboot, the route to the API server may appear later than the exporter.
-	isUnreachable := func(err error) bool {
-		return ctx.Err() == nil && apierrors.ReasonForError(err) == metav1.StatusReasonUnknown
-	}
-	err := retry.OnError(wait.Backoff{Duration: nodeTimeout / 6, Steps: 6}, isUnreachable, func() error {
-		node, err := nodes.Get(ctx, o.node, metav1.GetOptions{})
+	var err error
+	_ = wait.ExponentialBackoff(wait.Backoff{Duration: nodeTimeout / 6, Steps: 6}, func() (isDone bool, _ error) { // err has the last failure.
+		var node *corev1.Node
+		node, err = nodes.Get(ctx, o.node, metav1.GetOptions{})
 		if err == nil {
 			capacity = int(node.Status.Capacity.Pods().Value())
 		}
-		return err
+
+		// After a reboot, the route to the API server may appear later than the exporter.
+		isUnreachable := err != nil && ctx.Err() == nil && apierrors.ReasonForError(err) == metav1.StatusReasonUnknown
+		return !isUnreachable, nil
 	})
 	if err != nil {
 		o.log.Warn("Failed to read the node's pod capacity; if the node can run more than 220 pods, restart the exporter or set --bpf.max-cgroups",
