@@ -46,7 +46,8 @@ func (t *timeline) measureTimerBursts(quota float64, isLimitEnough bool) timerBu
 		bursts = t.findBursts()
 		isIsolated := t.isIdleBetween(bursts, quota)
 		tooFewToTell := len(bursts) < minRegularBursts
-		mayBeTimer = isRegular(bursts) || isIsolated && (tooFewToTell || len(bursts) >= minIsolatedBursts)
+		mayBeIsolatedTimer := isIsolated && (tooFewToTell || len(bursts) >= minIsolatedBursts)
+		mayBeTimer = isRegular(bursts) || mayBeIsolatedTimer
 	}
 	if !mayBeTimer {
 		return timerBursts{}
