@@ -147,6 +147,8 @@ type CPU struct {
 	// ThrottlingExplained reports that measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttling_explained,omitempty"`
+	// MaxDelaySeconds is the threshold by which the exporter judged the delays.
+	MaxDelaySeconds float64 `json:"max_delay_seconds,omitempty" max:"300"`
 	// HarmUnknown reports that the exporter has no probe that could measure a delay.
 	HarmUnknown bool `json:"harm_unknown,omitempty"`
 	// QueueSeconds is how long the slowest 1% of work queued behind the limit. The time can include background

@@ -22,6 +22,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/view"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/cli"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 const programName = "kernel-gossip-exporter"
@@ -47,8 +49,11 @@ type options struct {
 	syscalls                  string
 	syscallsSet               bool // the user set --syscalls.names
 	window                    time.Duration
+	maxDelay                  string
+	threshold                 delay.Threshold // maxDelay, once it is validated
 
 	kubernetes, kubeconfig, node string
+	teamLabel                    string
 
 	kubelet         reported.KubeletConfig
 	metricsAPI      bool
@@ -74,9 +79,9 @@ func newApp() (*kingpin.Application, *options) {
 	app := kingpin.New(programName, "Exports kernel-level CPU throttling, memory, network and security metrics per container.")
 	cli.SetUpHelp(app, "export CPU throttling and other kernel metrics per container",
 		cli.FlagGroup{Title: "Web server flags", Prefixes: []string{"web."}},
-		cli.FlagGroup{Title: "Collector flags", Prefixes: []string{"collector.", "histogram.", "syscalls.", "throttle.", "whatif.", "requests.", "birth."}},
+		cli.FlagGroup{Title: "Collector flags", Prefixes: []string{"collector.", "histogram.", "syscalls.", "throttle.", "max-delay", "whatif.", "requests.", "birth."}},
 		cli.FlagGroup{Title: "Host and BPF flags", Prefixes: []string{"cgroup.", "procfs", "sysfs", "bpf."}},
-		cli.FlagGroup{Title: "Kubernetes flags", Prefixes: []string{"kube", "node-name", "reported."}},
+		cli.FlagGroup{Title: "Kubernetes flags", Prefixes: []string{"kube", "node-name", "team-label", "reported."}},
 		cli.FlagGroup{Title: "Flags for reports to the operator", Prefixes: []string{"whisper.", "security."}})
 
 	o.addWebFlags(app)
@@ -115,6 +120,8 @@ func (o *options) addMeasurementFlags(app *kingpin.Application) {
 		"The production profile ignores this default, and counts only the listed calls and %s.", bpf.MaxSyscallNames, bpf.OtherSyscalls, strings.Join(collector.ProductionSyscalls(), ", "))).
 		Default(defaultSyscalls).IsSetByUser(&o.syscallsSet).StringVar(&o.syscalls)
 	app.Flag("throttle.window", "Trailing window of the throttle ratio.").Default("60s").DurationVar(&o.window)
+	app.Flag("max-delay", "Delay of a server's slowest 1% of requests above which its CPU limit is harmful, at least 10ms. The delay must also exceed a quarter of their duration. "+
+		"The annotation "+delay.Annotation+" on a workload or its namespace replaces both conditions.").Default("50ms").StringVar(&o.maxDelay)
 
 	app.Flag("whatif.unlimited", "With --collector.whatif, also estimate a sufficient CPU limit for containers without a limit. The exporter's overhead for such a container is then the same as for a container with a limit, unless the container is idle.").BoolVar(&o.whatIfUnlimited)
 	app.Flag("requests.max-connections", "Maximum number of open connections whose requests are measured. The network probe tracks this many of the node's TCP connections, but at least 65,536 unless the value is below the default. It counts further connections per packet, which costs more CPU time. Each connection takes up to 0.2 KiB.").Default(strconv.Itoa(bpf.DefaultMaxConnections)).IntVar(&o.maxConns)
@@ -125,6 +132,7 @@ func (o *options) addKubernetesFlags(app *kingpin.Application) {
 	app.Flag("kubernetes", "Get the names of containers from the API server: on, off, or auto (on in a cluster).").Default("auto").EnumVar(&o.kubernetes, "auto", "on", "off")
 	app.Flag("kubeconfig", "Kubeconfig file or list of files, for running outside the cluster. Default: the service account, or else $KUBECONFIG if --node-name is set.").PlaceHolder("FILE").StringVar(&o.kubeconfig)
 	app.Flag("node-name", "Name of this node in Kubernetes, or of this machine. Default outside Kubernetes: the scrape target in metrics, and the host name in findings if the operator runs on another machine.").PlaceHolder("NAME").Envar("NODE_NAME").StringVar(&o.node)
+	app.Flag("team-label", "Key of the pods' label that says which team owns them. Use the same key for the operator.").Default(owner.TeamLabel).StringVar(&o.teamLabel)
 	app.Flag("kubelet.url", "URL of this node's kubelet. Default: from the Node object.").PlaceHolder("URL").StringVar(&o.kubelet.URL)
 	app.Flag("kubelet.token-file", "File with the bearer token for the kubelet. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.TokenFile)
 	app.Flag("kubelet.ca-file", "CA that signed the kubelet's serving certificate. Default: the service account's.").PlaceHolder("FILE").StringVar(&o.kubelet.CAFile)
@@ -175,9 +183,15 @@ func (o *options) validate() error {
 	if o.maxConns <= 0 || o.maxConns > 10_000_000 {
 		return fmt.Errorf("--requests.max-connections=%d: must be from 1 to 10000000", o.maxConns)
 	}
-	if err := cli.CheckWeb(o.web); err != nil {
+	if err := errors.Join(cli.CheckWeb(o.web), owner.CheckTeamLabel(o.teamLabel)); err != nil {
 		return err
 	}
+
+	threshold, err := delay.ParseThreshold(o.maxDelay)
+	if err != nil {
+		return fmt.Errorf("--max-delay: %w", err)
+	}
+	o.threshold = delay.Threshold{MaxSeconds: threshold.MaxSeconds}
 
 	for flag, share := range map[string]float64{
 		"threshold":            o.whisper.CPU,

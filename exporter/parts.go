@@ -24,13 +24,14 @@ import (
 
 // parts holds all components between the kernel and the sampler, and the sender of events.
 type parts struct {
-	tree      *cgroup.Tree
-	tracer    *bpf.Tracer
-	informer  *pods.Informer // nil outside Kubernetes
-	reporters []reported.Source
-	sampler   *sampler.Sampler
-	births    *birth.Follower // nil if pod starts are not traced
-	sender    *whisper.Sender // nil if no operator is configured
+	tree       *cgroup.Tree
+	tracer     *bpf.Tracer
+	informer   *pods.Informer   // nil outside Kubernetes
+	thresholds *pods.Thresholds // nil outside Kubernetes
+	reporters  []reported.Source
+	sampler    *sampler.Sampler
+	births     *birth.Follower // nil if pod starts are not traced
+	sender     *whisper.Sender // nil if no operator is configured
 }
 
 // openParts attaches the probes and sets up all components. The caller must call the result's close
@@ -54,6 +55,8 @@ func openParts(ctx context.Context, o *options, report func(event.Event)) (_ *pa
 	}
 
 	cfg := sampler.Config{Tree: p.tree, ProcFS: o.procFS, Window: o.window, Log: cli.LogOncePerCause(o.log)}
+	cfg.DefaultThreshold = o.threshold
+	cfg.TeamLabel = o.teamLabel
 	cfg.Memory = o.collectors.Enabled("memory")
 	cfg.Pressure = o.collectors.Enabled("pressure")
 	if cfg.Pressure && p.tree.Mounts().Version == 1 {
@@ -99,7 +102,9 @@ func openParts(ctx context.Context, o *options, report func(event.Event)) (_ *pa
 		if err != nil {
 			return nil, err
 		}
+		p.thresholds = pods.NewThresholds(client, cli.LogOncePerCause(o.log))
 		cfg.Pods = p.informer
+		cfg.Thresholds = p.thresholds
 		for _, r := range p.reporters {
 			cfg.Reporters = append(cfg.Reporters, r)
 		}
@@ -206,6 +211,7 @@ func (p *parts) startSources(ctx context.Context, group *errgroup.Group) {
 	}
 	if p.informer != nil {
 		group.Go(func() error { return p.informer.Run(ctx) })
+		group.Go(func() error { return p.thresholds.Run(ctx) })
 	}
 
 	for _, r := range p.reporters {

@@ -51,6 +51,6 @@ func TestAServiceIsAWorkloadOfItsMachine(t *testing.T) {
 		response := httptest.NewRecorder()
 		handler.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+c.target+"/metrics", nil))
 
-		assert.Contains(t, response.Body.String(), `namespace="`+c.namespace+`",pod="",qos="",uid="",`+c.want+"} 1", name)
+		assert.Contains(t, response.Body.String(), `namespace="`+c.namespace+`",pod="",pod_team="",qos="",uid="",`+c.want+"} 1", name)
 	}
 }

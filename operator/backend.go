@@ -25,6 +25,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 	"github.com/kernel-gossip/kernel-gossip/internal/input"
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/controller"
 	"github.com/kernel-gossip/kernel-gossip/operator/enrich"
@@ -72,12 +73,17 @@ type objects interface {
 // (running) stops the reconciliation when it ends. The second context (storing) stops the store's
 // writes.
 func openStore(running, storing context.Context, o *options, metrics *store.Metrics, registry prometheus.Registerer, log *slog.Logger) (*backend, error) {
+	if err := owner.CheckTeamLabel(o.teamLabel); err != nil {
+		return nil, err
+	}
+
 	o.retention.Polled = o.prometheus.url != ""
 	opts := store.Options{
 		Polled:           o.retention.Polled,
 		AlertSilence:     o.retention.AlertSilence,
 		Limits:           o.limits,
 		HostNamespace:    o.namespace,
+		TeamLabel:        o.teamLabel,
 		MemoryFloorBytes: o.memoryFloor.AsApproximateFloat64(),
 		Metrics:          metrics,
 		Logger:           log,
@@ -190,10 +196,11 @@ func openCluster(running, storing context.Context, o *options, opts store.Option
 	}
 
 	b := &backend{objects: objectStore, cluster: core, exporters: exporters, close: broadcaster.Shutdown}
-	batch := &controller.BatchFilter{Next: objectStore, API: api, Budget: budget, Logger: log, Now: time.Now}
+	batch := &controller.BatchFilter{Next: objectStore, API: api, Budget: budget, TeamLabel: o.teamLabel, Logger: log, Now: time.Now}
 	b.batch = batch
 	objectStore.UseBudgets(batch.IsOff)
 	objectStore.UseLatencySensitivity(batch.IsLatencySensitive)
+	objectStore.UseTeams(batch.TeamOf)
 	b.tasks.Go(func() { // Run releases the lease on return, so another replica can take over at once.
 		controller.Run(running, controller.Options{
 			Config:    config,
@@ -204,6 +211,7 @@ func openCluster(running, storing context.Context, o *options, opts store.Option
 			Retention: o.retention,
 			Resize:    bounds,
 			Budget:    budget,
+			TeamLabel: o.teamLabel,
 			Leading:   poller,
 			Coverage:  coveragePublisher{API: api, Namespace: o.namespace, FindFaults: exporters.FindFaults, Poller: o.prometheus.polling, Log: log},
 			Namespace: o.namespace,

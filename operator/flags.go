@@ -14,6 +14,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/cli"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/controller"
 	"github.com/kernel-gossip/kernel-gossip/operator/enrich"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
@@ -35,6 +36,7 @@ type options struct {
 	otlpAddress string
 	retention   finding.Retention
 	budget      string
+	teamLabel   string
 	resize      resizeOptions
 	exporter    enrich.HTTP
 	page        view.PageConfig
@@ -134,6 +136,8 @@ func newApp() (*kingpin.Application, *options) {
 	app.Flag("workload.throttle-budget", "Share of a workload's CPU periods that may be throttled: 0.1%, 0.5%, 1%, 5% or off. Other values are "+
 		"rounded down, with a warning. The annotation "+controller.BudgetAnnotation+" on a workload or its namespace overrides this flag.").
 		Default("1%").StringVar(&o.budget)
+	app.Flag("team-label", "Key of the label that says which team owns a pod, a workload or a namespace. Findings and alerts get its value as their label team. "+
+		"Use the same key for the exporter.").Default(owner.TeamLabel).StringVar(&o.teamLabel)
 	app.Flag("workload.memory-floor", "Minimum memory to recommend for a container of a workload, as a Kubernetes quantity.").
 		Default("16Mi").SetValue(&o.memoryFloor)
 
@@ -159,7 +163,7 @@ func newApp() (*kingpin.Application, *options) {
 		cli.FlagGroup{Title: "Server flags", Prefixes: []string{"web.", "otlp.", "page."}},
 		cli.FlagGroup{Title: "Storage and retention flags", Prefixes: []string{"store.", "whisper."}},
 		cli.FlagGroup{Title: "Data source flags", Prefixes: []string{"prometheus.", "exporter."}},
-		cli.FlagGroup{Title: "Recommendation and resize flags", Prefixes: []string{"workload.", "resize."}})
+		cli.FlagGroup{Title: "Recommendation and resize flags", Prefixes: []string{"workload.", "team-label", "resize."}})
 	return app, o
 }
 

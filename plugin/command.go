@@ -105,7 +105,7 @@ func (o *options) listCommand() *cobra.Command {
 	c.Flags().Var(choice(&o.sort, "harm", "throttling", "cost"), "sort",
 		"Sort order: harm (the worst impact first), throttling, or cost (unused CPU requests).")
 	o.addSourceFlags(c.Flags())
-	c.Flags().StringVarP(&o.selector, "selector", "l", "", "Measure only the pods that match this label selector, such as app=web.")
+	c.Flags().StringVarP(&o.selector, "selector", "l", "", "Label selector. It selects findings by their team, such as team=payments. In a measurement, it selects pods by any label.")
 	return c
 }
 

@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -100,4 +101,29 @@ func TestCommandsAreCombinedOnlyIfThatIsSafe(t *testing.T) {
 	assert.Regexp(t, `kubectl patch .*"api".*"worker"`, show(nil))
 	assert.Contains(t, show(nil, quota), "kubectl set resources")
 	assert.Contains(t, show(new(int64(1100))), "kubectl set resources")
+}
+
+func TestSelectorSelectsTeams(t *testing.T) {
+	owned := func(name, team string) *v1alpha1.KernelWhisper {
+		w := podFinding(event.TypeCPUThrottle, name)
+		w.Labels = map[string]string{"team": team}
+		return w
+	}
+	c := installFindings(t, owned("checkout", "payments"), owned("index", "search"), podFinding(event.TypeCPUThrottle, "orphan"))
+
+	for selector, want := range map[string][]string{
+		"team=payments":  {"checkout"},
+		"team!=payments": {"index", "orphan"},
+		"!team":          {"orphan"},
+		"team=nobody":    {},
+	} {
+		list := c.output(t, "list -l "+selector)
+		for _, name := range []string{"checkout", "index", "orphan"} {
+			assert.Equal(t, slices.Contains(want, name), strings.Contains(list, name), "%s: %s", selector, list)
+		}
+		assert.Contains(t, list, " with "+selector)
+	}
+
+	_, _, err := c.run(t, "list -l app=web")
+	assert.ErrorContains(t, err, "findings have only the label team")
 }

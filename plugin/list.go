@@ -10,14 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 	"github.com/kernel-gossip/kernel-gossip/plugin/output"
 	"github.com/kernel-gossip/kernel-gossip/plugin/source"
 	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
 )
 
-// List prints the workloads that have a problem, in the given order. If there are no findings to
-// read, it measures the pods that match the selector.
+// List prints the workloads that have a problem, in the given order. The selector selects the teams of
+// findings. If there are no findings to read, it selects the pods to measure.
 func (p Plugin) List(ctx context.Context, order, selector string) error {
 	if p.From != source.FromAuto {
 		return p.listMeasured(ctx, order, selector, "")
@@ -31,15 +32,35 @@ func (p Plugin) List(ctx context.Context, order, selector string) error {
 		return err
 	case coverage.IsGone():
 		return p.listWithoutOperator(ctx, order, selector, all, coverage)
-	case selector != "":
-		return errors.New("--selector selects the pods to measure, and does not apply to findings; add --from kubelets or --from prometheus")
 	case len(all) == 0:
 		if err := p.CheckNamespace(ctx); err != nil {
 			return err
 		}
 	}
 
-	return p.listFindings(ctx, order, all, coverage)
+	selected, err := selectTeams(all, selector)
+	if err != nil {
+		return err
+	}
+	return p.listFindings(ctx, order, selector, selected, coverage)
+}
+
+// selectTeams keeps the workloads whose team matches a selector. It rejects other keys, because findings lack them, and
+// an empty list would look like good news.
+func selectTeams(all []*source.Workload, selector string) ([]*source.Workload, error) {
+	parsed, err := labels.Parse(selector)
+	if err != nil {
+		return nil, fmt.Errorf("--selector: %w", err)
+	}
+
+	requirements, _ := parsed.Requirements()
+	for _, r := range requirements {
+		if r.Key() != owner.TeamLabel {
+			return nil, fmt.Errorf("--selector: findings have only the label %s; to measure the pods with the label %s, add --from kubelets or --from prometheus", owner.TeamLabel, r.Key())
+		}
+	}
+
+	return slices.DeleteFunc(all, func(w *source.Workload) bool { return !parsed.Matches(w.TeamLabel()) }), nil
 }
 
 // listWithoutOperator measures, because nothing updates the findings any more. It prints the findings that are
@@ -50,7 +71,7 @@ func (p Plugin) listWithoutOperator(ctx context.Context, order, selector string,
 
 	switch {
 	case !hasMeasured && len(left) > 0 && selector == "" && ctx.Err() == nil:
-		return p.listFindings(ctx, order, left, coverage)
+		return p.listFindings(ctx, order, selector, left, coverage)
 	case err != nil:
 		return fmt.Errorf("kernel-gossip is not running, and measuring without it failed: %w", err)
 	}
@@ -58,7 +79,7 @@ func (p Plugin) listWithoutOperator(ctx context.Context, order, selector string,
 	return p.Printer.Survey(output.Survey{Result: result, Cluster: p.Cluster, Absence: source.NotRunning})
 }
 
-func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Workload, coverage source.Coverage) error {
+func (p Plugin) listFindings(ctx context.Context, order, selector string, all []*source.Workload, coverage source.Coverage) error {
 	source.NewLiveReader(p.API).DropOutdated(ctx, coverage.SelectDoubtful(all)...)
 
 	gaps := coverage.String()
@@ -80,7 +101,8 @@ func (p Plugin) listFindings(ctx context.Context, order string, all []*source.Wo
 	return p.Printer.List(output.List{
 		Workloads:         all,
 		Where:             p.Where(),
-		Complete:          p.Prometheus.IsKnown(),
+		Selector:          selector,
+		Complete:          p.Prometheus.IsKnown() && selector == "", // Only findings have a team.
 		Cost:              order == "cost",
 		Coverage:          gaps,
 		KubeletsDenied:    coverage.KubeletsDenied,

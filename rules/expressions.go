@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
@@ -63,6 +64,47 @@ func throttledPeriods(function, window string) string {
 		"  " + growth(function, "throttled_periods", window),
 		"    unless",
 		"  " + growth(function, "effective_periods", window),
+		")",
+	}, "\n")
+}
+
+const (
+	teamRecord = "workload:kernel_gossip_team:info"
+	byOwner    = "(cluster, namespace, workload, workload_kind)"
+)
+
+// withTeam returns the second half of a product that adds the label team to a result about workloads. PromQL has no left
+// join, so the argument must have a series for each workload in the result. If a store has no staleness markers, a
+// workload can have two teams, of which the newer counts.
+func withTeam(workloads ...string) string {
+	return strings.Join([]string{
+		"* on " + byOwner + " group_left (team)",
+		"group by (cluster, namespace, workload, workload_kind, team) (",
+		"  topk by " + byOwner + " (1, timestamp(" + teamRecord + "))",
+		"    or on " + byOwner,
+		"  group by " + byOwner + " (" + strings.Join(workloads, " or ") + ")",
+		")",
+	}, "\n")
+}
+
+// threshold returns the seconds by which the exporters judge the delays of each replica.
+func threshold() string {
+	return `max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})`
+}
+
+// notable keeps the replicas' delays that are worth showing, as delay.Threshold.Notable does.
+func notable(delays string, defaultSeconds float64) string {
+	scale := ""
+	if defaultSeconds != delay.HarmfulSeconds {
+		scale = fmt.Sprintf("%.6g * ", defaultSeconds/delay.HarmfulSeconds)
+	}
+
+	return strings.Join([]string{
+		"(",
+		fmt.Sprintf("  %s > %g", delays, defaultSeconds),
+		"    or",
+		"  " + delays + " > on (cluster, instance, namespace, pod, container) group_left ()",
+		"  " + scale + threshold(),
 		")",
 	}, "\n")
 }

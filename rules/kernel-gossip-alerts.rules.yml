@@ -10,6 +10,39 @@ groups:
   - name: kernel-gossip-harm
     interval: 1m # The alerts count samples as minutes.
     rules:
+      # 1 for each workload whose owner is known, with the label team. The value comes from the workload's pods, its object, its
+      # namespace, or the scrape target. A workload has one team, and keeps that team while any replica has it. The longer ranges
+      # cover a restart of the operator.
+      - record: workload:kernel_gossip_team:info
+        expr: |
+          group by (cluster, namespace, workload, workload_kind, team) (topk by (cluster, namespace, workload, workload_kind) (1,
+            sum by (cluster, namespace, workload, workload_kind, team) (
+              group by (cluster, namespace, workload, workload_kind, team) (
+                label_replace(last_over_time(kernel_gossip_container_info{pod_team!="",workload_kind!="",exported_container="",exported_pod=""}[5m]), "team", "$1", "pod_team", "(.+)")
+                  or on (cluster, namespace, workload, workload_kind)
+                # A workload without pods keeps its team while it has an alert or a recommended limit.
+                (workload:kernel_gossip_team:info unless on (cluster, namespace, workload, workload_kind) last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+                  and on (cluster, namespace, workload, workload_kind)
+                (ALERTS{alertname=~"KernelGossip.+"} or workload:kernel_gossip_cpu_limit_enough_cores:max7d)
+                  or on (cluster, namespace, workload, workload_kind)
+                kernel_gossip_operator_workload_team
+                  or on (cluster, namespace, workload, workload_kind)
+                last_over_time(kernel_gossip_operator_workload_team[15m])
+                  or on (cluster, namespace, workload, workload_kind)
+                group by (cluster, namespace, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+                  * on (cluster, namespace) group_left (team)
+                topk by (cluster, namespace) (1,
+                  kernel_gossip_operator_namespace_team or on (cluster, namespace) last_over_time(kernel_gossip_operator_namespace_team[15m])
+                )
+                  or on (cluster, namespace, workload, workload_kind)
+                last_over_time(kernel_gossip_container_info{team!="",workload_kind!="",exported_container="",exported_pod=""}[5m])
+              )
+                or
+              # The previous team wins a tie.
+              label_replace(0.5 * group by (cluster, namespace, workload, workload_kind, team) (workload:kernel_gossip_team:info), "previous", "true", "", "")
+            ) >= 1
+          ))
+
       # The harm to a replica, by the label evidence. The value is a number of events (oom_killed, host_tampering), the
       # time of a restart (restarted), a number per second (datagrams_dropped), or a ratio. The ranges of 3m show that the harm
       # continues, because an average outlasts a fix, especially in a store without staleness markers.
@@ -131,7 +164,12 @@ groups:
                 (
                   rate(kernel_gossip_requests_slower_seconds_total{than="0",spent="throttled",exported_container="",exported_pod=""}[3m]) > 0
                     or
-                  max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+                  (
+                    max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+                      or
+                    max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > on (cluster, instance, namespace, pod, container) group_left ()
+                    0.6 * max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+                  )
                 )
                   or
                 # If the tracing of a running server has just resumed, its counters have no rate yet.
@@ -145,13 +183,19 @@ groups:
               last_over_time(container:kernel_gossip_cpu_throttle_budget_off:info[3m])
             )
           )
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max or last_over_time(workload:kernel_gossip_sensitive_harm:max[100s]) or workload:kernel_gossip_harmful_delay_seconds:max5m)
+          )
 
       # The evidence of a delay can alternate, as between the measurement and the lower bound, so its minutes add up.
       # Datagrams can be lost in the same minutes, so they count separately. The evidence of a restart already lasts for 30m.
       - alert: KernelGossipCPULimitHarmful
         expr: |
           group by (cluster, namespace, workload, workload_kind) (
-            sum without (evidence) (
+            (sum without (evidence, team) (
               # If a pause in the harm has ended the alert, only the minutes after that pause count.
               count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])
                 and count_over_time(last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])[30m:1m]) < 30
@@ -159,11 +203,13 @@ groups:
                 or
               0 * last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m]) + count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h])) >= 15 # minutes to begin
               or
-            sum without (evidence) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])) >= 5 # minutes to continue
+            sum without (evidence, team) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])) >= 5 # minutes to continue
               and on (cluster, namespace, workload, workload_kind)
-            ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
+            ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"})
+              unless on (cluster, namespace, workload, workload_kind, container)
+            workload:kernel_gossip_max_delay_raised:bool
               or
-            sum without (evidence) (
+            sum without (evidence, team) (
               # If a pause in the harm has ended the alert, only the minutes after that pause count.
               count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])
                 and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])[30m:1m]) < 30
@@ -171,11 +217,17 @@ groups:
                 or
               0 * last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[1h])) >= 15 # minutes to begin
               or
-            sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])) >= 5 # minutes to continue
+            sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])) >= 5 # minutes to continue
               and on (cluster, namespace, workload, workload_kind)
             ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
               or
             last_over_time(container:kernel_gossip_harm:max{evidence="restarted"}[2m])
+          )
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m]) or last_over_time(container:kernel_gossip_harm:max{evidence=~"datagrams_dropped|restarted"}[30m]))
           )
         labels:
           severity: warning
@@ -225,11 +277,12 @@ groups:
               {{- if and $hasPodLimit (eq .Labels.container $name) (eq .Labels.evidence "limited_by_pod") }}{{ $limited = "" }}{{ end }}
             {{- end -}}
             {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
-            {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
+            {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}{{ $maxDelay := 0.0 }}
             {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}{{ $hiddenThrottled := 0.0 }}{{ $hiddenReported := 0.0 }}
             {{- range $values }}{{ $e := .Labels.evidence }}
               {{- if eq .Labels.container $name $limited }}
                 {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
+                {{- if eq $e "max_delay" }}{{ $maxDelay = .Value }}{{ end }}
                 {{- if eq $e "queued" }}{{ $queued = .Value }}{{ end }}
                 {{- if eq $e "datagrams_dropped" }}{{ $dropped = .Value }}{{ end }}
                 {{- if eq $e "restarted" }}{{ $restarted = true }}{{ end }}
@@ -268,7 +321,9 @@ groups:
               {{- end }}
               {{- if $restarted }} was restarted after a failed probe{{ end }}
               {{- if not $isHarmed }} was throttled{{ with $throttled }} in {{ . | printf "%.2g" | humanizePercentage }} of CPU periods during the last 1h{{ end }}{{ end -}}
-              . The cause was {{ if $isHarmed }}throttling by {{ end }}{{ if eq $limited $name }}its{{ else if $limited }}{{ $limited | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}'s{{ else }}the pod's{{ end }} CPU limit
+              .{{ if and $delay $maxDelay (ne $delayEvidence "sensitive_saturated") }} The threshold is {{ $maxDelay | humanizeDuration }}
+                {{- if eq $delayEvidence "work_delayed" }}, or less for a lower bound{{ end }}.
+              {{- end }} The cause was {{ if $isHarmed }}throttling by {{ end }}{{ if eq $limited $name }}its{{ else if $limited }}{{ $limited | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}'s{{ else }}the pod's{{ end }} CPU limit
               {{- if $wasRaised }}, which has been raised from {{ $lowestLimit | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m to {{ $limit | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
               {{- else }}{{ with or $limit $lowestLimit }} of {{ . | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m{{ end }}
               {{- end }}
@@ -306,6 +361,12 @@ groups:
       - alert: KernelGossipCPULimitLow
         expr: |
           group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
+          )
             unless on (cluster, namespace, workload, workload_kind)
           ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
         for: 1h
@@ -320,7 +381,7 @@ groups:
       - alert: KernelGossipWaitingForCPU
         expr: |
           group by (cluster, namespace, workload, workload_kind) (
-            sum without (evidence) (
+            sum without (evidence, team) (
               # If a pause in the harm has ended the alert, only the minutes after that pause count.
               count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
                 and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])[30m:1m]) < 30
@@ -328,9 +389,15 @@ groups:
                 or
               0 * last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h])) >= 15 # minutes to begin
               or
-            sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])) >= 5 # minutes to continue
+            sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])) >= 5 # minutes to continue
               and on (cluster, namespace, workload, workload_kind)
             ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}
+          )
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_harm:max{evidence=~"starved"}[30m]))
           )
         labels:
           severity: warning
@@ -339,7 +406,7 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
           summary: '{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.workload | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }} on {{ .Labels.namespace }}{{ else }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}{{ end }} waited for a CPU.'
           description: >-
-            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{ range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
             {{- if eq .Labels.evidence "starved" }}{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.container | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} waited for a CPU for up to {{ .Value | printf "%.2g" | humanizePercentage }} of the time in which it had work. {{ end }}
             {{- end -}}
             The main cause was competition for the {{ if (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}node{{ end }}'s CPUs, not a CPU limit.
@@ -350,7 +417,7 @@ groups:
       - alert: KernelGossipDroppingConnections
         expr: |
           group by (cluster, namespace, workload, workload_kind) (
-            sum without (evidence) (
+            sum without (evidence, team) (
               # If a pause in the harm has ended the alert, only the minutes after that pause count.
               count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
                 and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])[30m:1m]) < 30
@@ -358,9 +425,15 @@ groups:
                 or
               0 * last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h])) >= 10 # minutes to begin
               or
-            sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])) >= 5 # minutes to continue
+            sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])) >= 5 # minutes to continue
               and on (cluster, namespace, workload, workload_kind)
             ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}
+          )
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_harm:max{evidence=~"accept_queue_full"}[30m]))
           )
         labels:
           severity: warning
@@ -369,7 +442,7 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDroppingConnections.md
           summary: '{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.workload | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }} on {{ .Labels.namespace }}{{ else }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}{{ end }} dropped connections because its accept queue was full.'
           description: >-
-            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{ range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
             {{- if eq .Labels.evidence "accept_queue_full" }}{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.container | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} dropped up to {{ .Value | printf "%.2g" | humanizePercentage }} of its incoming connections. {{ end }}
             {{- end -}}
             Connections arrived faster than the server accepted them.
@@ -380,7 +453,7 @@ groups:
       - alert: KernelGossipShortOfMemory
         expr: |
           group by (cluster, namespace, workload, workload_kind) (
-            sum without (evidence) (
+            sum without (evidence, team) (
               # If a pause in the harm has ended the alert, only the minutes after that pause count.
               count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
                 and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])[30m:1m]) < 30
@@ -388,11 +461,17 @@ groups:
                 or
               0 * last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h])) >= 5 # minutes to begin
               or
-            sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])) >= 5 # minutes to continue
+            sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])) >= 5 # minutes to continue
               and on (cluster, namespace, workload, workload_kind)
             ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}
               or
             last_over_time(container:kernel_gossip_harm:max{evidence="oom_killed"}[22m])
+          )
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_harm:max{evidence=~"memory_stalled|oom_killed"}[30m]))
           )
         labels:
           severity: warning
@@ -402,7 +481,7 @@ groups:
           summary: '{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.workload | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }} on {{ .Labels.namespace }}{{ else }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}{{ end }} was stalled on memory or had an OOM kill.'
           description: >-
             {{ $stalled := "-" }}
-            {{- range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{- range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
             {{- if eq .Labels.evidence "memory_stalled" }}{{ $stalled = .Labels.container }}{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.container | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} waited for memory for up to {{ .Value | printf "%.2g" | humanizePercentage }} of the time. {{ end }}
             {{- if eq .Labels.evidence "oom_killed" }}{{ if eq .Labels.container $stalled }}It also{{ else }}{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.container | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }}{{ end }} had a process killed by the OOM killer. {{ end }}
             {{- end -}}
@@ -410,7 +489,14 @@ groups:
             {{ $target := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace }}{{ if match "^[a-z0-9]+/[a-z0-9.-]+ -n [a-z0-9-]+$" $target }}For details, run: kubectl gossip show {{ $target }}{{ end }}
 
       - alert: KernelGossipHostTampering
-        expr: group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
+        expr: |
+          group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
+          )
         for: 1m
         labels:
           severity: warning
@@ -419,7 +505,7 @@ groups:
           runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipHostTampering.md
           summary: '{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.workload | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }} on {{ .Labels.namespace }}{{ else }}{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}{{ end }} tried to load a kernel module or to register a helper program on the host.'
           description: >-
-            {{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
+            {{ range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))" .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "evidence" | sortByLabel "container" }}
             {{- if eq .Labels.evidence "host_tampering" }}{{ if (eq $.Labels.workload_kind "Cgroup") }}{{ .Labels.container | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}{{ else }}{{ with .Labels.container }}Container {{ . }}{{ else }}The pod{{ end }}{{ end }} tried to load a kernel module, or to write release_agent or core_pattern. {{ end }}
             {{- end -}}
             Such an action can take over the {{ if (eq $.Labels.workload_kind "Cgroup") }}machine{{ else }}node{{ end }}.
@@ -431,7 +517,14 @@ groups:
     interval: 1m
     rules:
       - alert: KernelGossipMetricsLie
-        expr: container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m
+        expr: |
+          container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m)
+          )
         for: 10m
         labels:
           severity: info
@@ -479,7 +572,7 @@ groups:
       # without an owner has no history, so its exporter's recommendation is used.
       - record: workload:kernel_gossip_cpu_limit_to_raise_cores:max
         expr: |
-          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
+          (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
             and
           (
             max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{phase="running"}) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
@@ -499,10 +592,17 @@ groups:
             )
           )
             and on (cluster, namespace, workload, workload_kind)
-          (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]) or label_replace(workload:kernel_gossip_cpu_limiting_parent:info, "workload", "$1", "container", "(.+)"))
+          (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]) or label_replace(workload:kernel_gossip_cpu_limiting_parent:info, "workload", "$1", "container", "(.+)")))
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_enough_cores:max7d or kernel_gossip_container_info{workload_kind=~"Pod|StaticPod",exported_container="",exported_pod=""})
+          )
       # The values that alerts show about a limit that is too low, by the label evidence. They are the new limit in cores
       # (recommended, step), the share of throttled periods (throttled), and the reported usage as a share of the limit
-      # in the same replicas (reported). A delay comes with a queue time in seconds that it does not explain (queued). A pod without
+      # in the same replicas (reported). A delay comes with a queue time in seconds that it does not explain (queued), and
+      # with its threshold (max_delay). A pod without
       # a template, or a service, also has the values for its KernelWhisper (limit, reported_cores, throttled_5m). A Docker
       # container always has its machine's CPUs (machine_cpus).
       - record: workload:kernel_gossip_cpu_limit_evidence:max
@@ -514,7 +614,7 @@ groups:
               max by (cluster, namespace, workload, workload_kind, container) (
                 workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m > 0.25
                   or
-                workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"} >= on (cluster, namespace, workload, workload_kind, container) group_left () workload:kernel_gossip_cpu_limit_to_raise_cores:max
+                workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"} >= on (cluster, namespace, workload, workload_kind, container) group_left () max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
               )
             , "evidence", "step", "", "")
               or on (cluster, namespace, workload, workload_kind, container)
@@ -551,6 +651,8 @@ groups:
                 max_over_time(workload:kernel_gossip_harm:max{evidence="work_delayed"}[30m])
               )
             , 0.01), "evidence", "queued", "", "")
+              or
+            label_replace(last_over_time(workload:kernel_gossip_max_delay_exceeded_seconds:min[30m]), "evidence", "max_delay", "", "")
               or
             label_replace(max by (cluster, namespace, workload, workload_kind, container) (
               last_over_time(kernel_gossip_container_info{workload_kind="Cgroup",workload=~`^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$`}[10m])

@@ -3,6 +3,9 @@
 # The latency that throttling adds for clients. With the exporter's --no-collector.requests, only the
 # rules for the lower bound have results.
 #
+# The exporter decides which delay is harmful. To change its threshold, use the annotation kernel-gossip.dev/max-delay
+# or the flag --max-delay.
+#
 # kernel_gossip_requests_slower_total counts the requests that took longer than the duration in the
 # label "than". kernel_gossip_requests_slower_seconds_total adds up where those requests spent
 # their time. The 99th percentile lies between two adjacent durations, so the rules for the slowest
@@ -162,15 +165,13 @@ groups:
             (kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""} and max_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]) == min_over_time(kernel_gossip_cpu_limit_cores{exported_container="",exported_pod=""}[5m]))
           )
 
-      # The throttled time of a server's slowest 1% of requests, if it is more than 50 ms and a quarter of
-      # their duration. This record pools all replicas.
+      # The throttled time of a server's slowest 1% of requests, while an exporter finds it harmful.
+      # This record pools all replicas.
       - record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
         expr: |
-          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
-            and
-          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
             and on (cluster, namespace, workload, workload_kind, container)
-          (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
+          kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
             unless on (cluster, namespace, workload, workload_kind, container)
           container:kernel_gossip_server_resized:info
 
@@ -225,10 +226,19 @@ groups:
               # or it is the only replica, or the mean of all replicas is harmful.
               sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
                 unless
-              sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
-                <= 0.05 * (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1)
+              (
+                sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0) / (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1) <= 0.05
+                  unless
+                sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0) / (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1) > min by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+              )
             )
           ))
+            * on (cluster, namespace, workload, workload_kind) group_left (team)
+          group by (cluster, namespace, workload, workload_kind, team) (
+            topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+              or on (cluster, namespace, workload, workload_kind)
+            group by (cluster, namespace, workload, workload_kind) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+          )
 
   # Mimir accepts at most 20 rules in a group. The rules above do not read these results.
   - name: kernel-gossip-requests-rest
@@ -294,16 +304,36 @@ groups:
         expr: |
           max by (cluster, namespace, workload, workload_kind, container, evidence) (
             label_replace(
-              last_over_time(kernel_gossip_requests_rare_delay_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+              last_over_time(kernel_gossip_requests_rare_delay_seconds{exported_container="",exported_pod=""}[2m])
                 unless on (cluster, instance, namespace, pod, container)
               last_over_time(kernel_gossip_requests_rare_delay_harmless{exported_container="",exported_pod=""}[2m])
                 unless on (cluster, instance, namespace, pod, container)
-              (last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1)
+              ((
+                (
+                  last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+                    or
+                  last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > on (cluster, instance, namespace, pod, container) group_left ()
+                  max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+                )
+                  unless
+                last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) <= on (cluster, instance, namespace, pod, container) group_left ()
+                max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+              ) or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1)
             , "evidence", "sensitive_rare_requests", "", "")
               * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
               topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
               or on (cluster, namespace, workload, workload_kind, container)
-            label_replace(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05, "evidence", "sensitive_queued", "", "")
+            label_replace((
+              (
+                last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+                  or
+                last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > on (cluster, instance, namespace, pod, container) group_left ()
+                max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+              )
+                unless
+              last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) <= on (cluster, instance, namespace, pod, container) group_left ()
+              max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+            ), "evidence", "sensitive_queued", "", "")
               * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
               topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
               or on (cluster, namespace, workload, workload_kind, container)
@@ -314,7 +344,7 @@ groups:
             unless on (cluster, namespace, workload, workload_kind, container)
           workload:kernel_gossip_harmful_delay_seconds:max5m
 
-      # The lower bound on the delay, if it is more than 30 ms and a quarter of the duration of a server's slowest requests.
+      # The lower bound on the delay of a server, while an exporter finds the delay harmful.
       # It also covers work that the measured requests miss. The real delay can be several times the lower bound.
       - record: container:kernel_gossip_work_harmful_delay_seconds:median5m
         expr: |
@@ -330,10 +360,26 @@ groups:
             )
           )
             * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info) > 0.03
-            unless on (cluster, instance, namespace, pod, container)
-          container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-            * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-          container:kernel_gossip_server:info
-            <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-          0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+          (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info) > 0
+            and on (cluster, instance, namespace, pod, container)
+          kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+
+      # The threshold in seconds that a workload's delay exceeds, while it does.
+      - record: workload:kernel_gossip_max_delay_exceeded_seconds:min
+        expr: |
+          min by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+            and on (cluster, namespace, workload, workload_kind, container)
+          (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0 or workload:kernel_gossip_sensitive_harm:max)
+      # 1 if the threshold was raised after the last harmful delay, which then no longer counts. The threshold is
+      # unknown while a workload is not throttled, so the previous result stays.
+      - record: workload:kernel_gossip_max_delay_raised:bool
+        expr: |
+          group by (cluster, namespace, workload, workload_kind, container) (
+            min by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}) > max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_max_delay_exceeded_seconds:min[1d]))
+              or
+            (workload:kernel_gossip_max_delay_raised:bool unless on (cluster, namespace, workload, workload_kind, container) kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+              and on (cluster, namespace, workload, workload_kind, container)
+            last_over_time(workload:kernel_gossip_max_delay_exceeded_seconds:min[1d])
+          )
+            unless on (cluster, namespace, workload, workload_kind, container)
+          kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0

@@ -14,6 +14,10 @@ image:
 # Labels for all objects and pods of the chart. They are not added to selectors.
 commonLabels: {}
 
+# Key of the label that says which team owns a pod, a workload or a namespace, e.g. example.com/owner.
+# Alerts and findings get its value as their label team. Default: team.
+teamLabel: ""
+
 # The release's namespace, where the operator runs.
 namespace:
   # Render the Namespace. Use this only with helm template. With helm install, use --create-namespace.
@@ -75,6 +79,9 @@ exporter:
   # lean: only the metrics and recording rules that CPU alerts, findings and recommendations need.
   # docs/overhead.md compares the profiles.
   profile: production
+  # Delay above which a CPU limit is harmful, e.g. 200ms. The annotation kernel-gossip.dev/max-delay
+  # overrides it. Default: 50ms.
+  maxDelay: ""
   kubelet:
     # If the kubelet's certificate can't be verified, as on kubeadm and kind, the exporter emulates the reported
     # CPU usage. With true, it reads that kubelet anyway, and sends its token to an unverified server.
@@ -256,7 +263,8 @@ monitoring:
     # An OOM kill or a restart fires its alert at once, whatever the duration is. In other
     # alerts, a single event counts for 10m, so with a longer duration the event must repeat.
     overrides: {}
-    # Labels to add to every alert, e.g. {team: platform}. Prometheus expands the values as templates.
+    # Labels to add to every alert, e.g. {env: prod}. Prometheus expands the values as templates.
+    # A value for team replaces each workload's own team, unless it is '{{ or $labels.team "platform" }}'.
     labels: {}
     # Namespaces whose workloads get no alerts. These workloads still get findings.
     excludeNamespaces: []

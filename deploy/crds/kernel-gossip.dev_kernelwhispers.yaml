@@ -229,6 +229,12 @@ spec:
                     description: LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive
                       applies to the workload.
                     type: boolean
+                  maxDelaySeconds:
+                    description: MaxDelaySeconds is the threshold by which the exporter
+                      judged the delays.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   nodeCPUs:
                     description: NodeCPUs is the number of CPUs that the node's containers
                       can run on.
@@ -576,7 +582,7 @@ spec:
                       hiddenDelaySeconds:
                         description: |-
                           HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
-                          absent unless that time is harmful, and the slowest 1% do not show all of it, as with streamed responses.
+                          absent unless that time is notable, and the slowest 1% do not show all of it, as with streamed responses.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1093,6 +1099,12 @@ spec:
                       LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                       requests or of their responses. The real delay can then be several times as long.
                     type: boolean
+                  maxDelaySeconds:
+                    description: MaxDelaySeconds is the threshold by which the exporter
+                      judged the delay or the queue time.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   percentage:
                     description: Percentage is the share of dropped connections, or
                       of the time in which the container was stalled.

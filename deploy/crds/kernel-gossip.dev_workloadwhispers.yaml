@@ -150,6 +150,12 @@ spec:
                           LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                           requests or of their responses. The real delay can then be several times as long.
                         type: boolean
+                      maxDelaySeconds:
+                        description: MaxDelaySeconds is the threshold by which the
+                          exporter judged the delay or the queue time.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       percentage:
                         description: Percentage is the share of dropped connections,
                           or of the time in which the container was stalled.
@@ -265,6 +271,12 @@ spec:
                     description: LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive
                       applies to the workload.
                     type: boolean
+                  maxDelaySeconds:
+                    description: MaxDelaySeconds is the threshold by which the exporter
+                      judged the delays.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   measuredReplicas:
                     description: MeasuredReplicas is the number of running replicas
                       that were measured at cpuLimitCores.
@@ -389,6 +401,12 @@ spec:
                           LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                           requests or of their responses. The real delay can then be several times as long.
                         type: boolean
+                      maxDelaySeconds:
+                        description: MaxDelaySeconds is the threshold by which the
+                          exporter judged the delay or the queue time.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       percentage:
                         description: Percentage is the share of dropped connections,
                           or of the time in which the container was stalled.
@@ -516,7 +534,7 @@ spec:
                       hiddenDelaySeconds:
                         description: |-
                           HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
-                          absent unless that time is harmful, and the slowest 1% do not show all of it, as with streamed responses.
+                          absent unless that time is notable, and the slowest 1% do not show all of it, as with streamed responses.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1061,6 +1079,12 @@ spec:
                           LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                           requests or of their responses. The real delay can then be several times as long.
                         type: boolean
+                      maxDelaySeconds:
+                        description: MaxDelaySeconds is the threshold by which the
+                          exporter judged the delay or the queue time.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       percentage:
                         description: Percentage is the share of dropped connections,
                           or of the time in which the container was stalled.
@@ -1216,6 +1240,12 @@ spec:
                       LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                       requests or of their responses. The real delay can then be several times as long.
                     type: boolean
+                  maxDelaySeconds:
+                    description: MaxDelaySeconds is the threshold by which the exporter
+                      judged the delay or the queue time.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                   percentage:
                     description: Percentage is the share of dropped connections, or
                       of the time in which the container was stalled.
@@ -1367,6 +1397,12 @@ spec:
                                 LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                                 requests or of their responses. The real delay can then be several times as long.
                               type: boolean
+                            maxDelaySeconds:
+                              description: MaxDelaySeconds is the threshold by which
+                                the exporter judged the delay or the queue time.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
                             percentage:
                               description: Percentage is the share of dropped connections,
                                 or of the time in which the container was stalled.
@@ -1485,6 +1521,12 @@ spec:
                           description: LatencySensitive is true if the annotation
                             kernel-gossip.dev/latency-sensitive applies to the workload.
                           type: boolean
+                        maxDelaySeconds:
+                          description: MaxDelaySeconds is the threshold by which the
+                            exporter judged the delays.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         measuredReplicas:
                           description: MeasuredReplicas is the number of running replicas
                             that were measured at cpuLimitCores.
@@ -1611,6 +1653,12 @@ spec:
                                 LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                                 requests or of their responses. The real delay can then be several times as long.
                               type: boolean
+                            maxDelaySeconds:
+                              description: MaxDelaySeconds is the threshold by which
+                                the exporter judged the delay or the queue time.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
                             percentage:
                               description: Percentage is the share of dropped connections,
                                 or of the time in which the container was stalled.
@@ -1741,7 +1789,7 @@ spec:
                             hiddenDelaySeconds:
                               description: |-
                                 HiddenDelaySeconds is a lower bound on the time that the CPU limit added to the most delayed 1% of requests. It is
-                                absent unless that time is harmful, and the slowest 1% do not show all of it, as with streamed responses.
+                                absent unless that time is notable, and the slowest 1% do not show all of it, as with streamed responses.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1960,6 +2008,12 @@ spec:
                             LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                             requests or of their responses. The real delay can then be several times as long.
                           type: boolean
+                        maxDelaySeconds:
+                          description: MaxDelaySeconds is the threshold by which the
+                            exporter judged the delay or the queue time.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                         percentage:
                           description: Percentage is the share of dropped connections,
                             or of the time in which the container was stalled.
@@ -2400,6 +2454,12 @@ spec:
                           LowerBound is true if delaySeconds is computed from the throttled intervals, or covers only a part of the traced
                           requests or of their responses. The real delay can then be several times as long.
                         type: boolean
+                      maxDelaySeconds:
+                        description: MaxDelaySeconds is the threshold by which the
+                          exporter judged the delay or the queue time.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                       percentage:
                         description: Percentage is the share of dropped connections,
                           or of the time in which the container was stalled.

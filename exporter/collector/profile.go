@@ -61,7 +61,7 @@ func leanMetrics() []string {
 		"cpu_effective_throttled_periods_total", "cpu_effective_periods_total", "cpu_limit_inherited", "cpu_throttled_by_pod",
 		"cpu_usage_seconds_total", "cpu_request_cores", "cpu_limit_cores", "cpu_reported_cores", "cpu_reported_age_seconds",
 		"cpu_wait_by_seconds_total", "cpu_throttle_delay_lower_bound_seconds", "cpu_throttle_queue_seconds", "cpu_saturated",
-		"cpu_throttling_explained", "cpu_throttle_dropped_datagrams_per_second", "cpu_wait_harmless",
+		"cpu_throttling_explained", "cpu_throttle_dropped_datagrams_per_second", "cpu_wait_harmless", "max_delay_seconds",
 		"requests_rare_delay_seconds", "requests_rare_delay_harmless",
 		"cpu_limit_needed_cores", "cpu_limit_untold_periods_total",
 		"cpu_recommended_limit_cores", "cpu_recommended_limit_is_step", "cpu_recommended_limit_by_phase_cores",
@@ -81,7 +81,9 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 	for _, f := range (*m)[firstAdded:] {
 		switch name := strings.TrimPrefix(f.name, prefix); {
 		case p == profileLean && strings.HasPrefix(name, "requests_") && p.omitsMetric(name):
-			f.keeps = func(c *Subject, _ float64, _ []string) bool { return c.RequestsHarmed }
+			f.keeps = func(c *Subject, _ float64, _ []string) bool {
+				return c.RequestsHarmed || c.ToleratedDelay().Seconds > 0
+			}
 		case f.ofContainers && p.omitsMetric(name):
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":

@@ -21,6 +21,8 @@ func newThrottle(m *families) update {
 		"Datagrams per second that a full receive buffer dropped in up to five minutes at the current limit (BPF; needs the collector network). Present only while that loss is harmful and throttling explains most of it, so not after a single burst, or if the container is hardly throttled.")
 	explained := m.perContainer(gauge, "cpu_throttling_explained",
 		"1 if measured requests or exec probes explain the container's latest throttling (BPF). Present for up to an hour after such throttling, but not while requests are harmed or work keeps queuing.")
+	maxDelay := m.perContainer(gauge, "max_delay_seconds",
+		"Threshold in seconds by which the exporter judges the container's delays. It comes from the annotation kernel-gossip.dev/max-delay, or else from --max-delay. Present for about seven minutes after throttling.", "workload", "workload_kind")
 
 	return func(out *Exposition) {
 		measuresDurations := slices.ContainsFunc(out.Snapshot.Probes, func(p bpf.Status) bool {
@@ -30,6 +32,9 @@ func newThrottle(m *families) update {
 		for _, c := range out.Containers {
 			if c.DelayLowerBound != nil {
 				out.addFor(c, bound, c.DelayLowerBound.Seconds())
+			}
+			if c.HasThreshold {
+				out.addFor(c, maxDelay, c.MaxDelaySeconds(), c.workload.Name, c.workload.Kind)
 			}
 			if c.QueueSeconds != nil {
 				out.addFor(c, queue, *c.QueueSeconds)

@@ -2,6 +2,7 @@ package pods
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -12,10 +13,11 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/input"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
-// This file is a client for the two resource types that the exporter reads from the API server:
-// pods and nodes. It avoids client-go's full clientset, which supports all resource types. The
+// This file is a client for the few resource types that the exporter reads from the API
+// server. It avoids client-go's full clientset, which supports all resource types. The
 // clientset would account for half of the executable, and for most of the executable's resident
 // memory on every node. client-go's generic client would add 3 MB, because it imports the fakes for
 // tests.
@@ -75,4 +77,24 @@ type NodeClient struct{ rest *rest.RESTClient }
 func (n NodeClient) Get(ctx context.Context, name string, o metav1.GetOptions) (*corev1.Node, error) {
 	node := &corev1.Node{}
 	return node, n.rest.Get().UseProtobufAsDefault().Resource("nodes").Name(name).VersionedParams(&o, metav1.ParameterCodec).Do(ctx).Into(node)
+}
+
+// Annotations returns the annotations of a workload, or of a namespace if the reference has no kind. It reads only the
+// metadata, from the API server's cache.
+func (c *APIClient) Annotations(ctx context.Context, of owner.Ref) (map[string]string, error) {
+	request := c.rest.Get().AbsPath("/api/v1").Resource("namespaces").Name(of.Namespace)
+	if of.Kind != "" {
+		version := owner.APIVersion(owner.CanonicalKind(of.Kind))
+		request = c.rest.Get().AbsPath("/apis", version).Namespace(of.Namespace).Resource(of.Kind + "s").Name(of.Name)
+	}
+
+	const onlyMetadata = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
+	body, err := request.SetHeader("Accept", onlyMetadata).Param("resourceVersion", "0").DoRaw(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	var object metav1.PartialObjectMetadata
+	err = json.Unmarshal(body, &object)
+	return object.Annotations, err
 }

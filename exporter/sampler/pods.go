@@ -28,6 +28,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 			out.Pod = p.Pod
 			out.PodUID = p.PodUID
 			out.Labels = p.Labels
+			out.Team = p.Labels[s.TeamLabel]
 			st.knownToKubernetes = true
 			out.Request = p.CPURequestCores
 			out.Workload = p.Workload
@@ -47,6 +48,7 @@ func (s *Sampler) joinNames(st *state, now time.Time) bool {
 		out.Request = c.CPURequestCores
 		st.hasSpecLimit = c.CPULimitCores != nil
 		out.Labels = c.Labels
+		out.Team = c.Labels[s.TeamLabel]
 		out.Sidecar = c.Sidecar
 		out.Workload = c.Workload
 		out.Restart = c.Restart

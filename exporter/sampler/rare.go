@@ -13,17 +13,17 @@ func (s *Sampler) judgeRareDelay(st *state) {
 		e.reachesThresholds = false
 	case s.isDueEvery(st, fullEvery):
 		isUnknown := s.mayHaveMissedRequests(st) && s.elapsed-st.delay.lastThrottled < delay.Window
-		e.reachesThresholds = st.latency.keepsDelayingTypicalRequest(e.reachesThresholds) || (e.reachesThresholds && isUnknown)
+		e.reachesThresholds = st.latency.keepsDelayingTypicalRequest(st.out.Threshold, e.reachesThresholds) || (e.reachesThresholds && isUnknown)
 	}
 
 	st.out.RareDelayIsHarmless = hasRareDelay && !e.reachesThresholds
 }
 
 // keepsDelayingTypicalRequest reports whether the typical delay reaches the thresholds of a server, and is no single burst.
-func (w *latencyWindow) keepsDelayingTypicalRequest(wasHarmed bool) bool {
+func (w *latencyWindow) keepsDelayingTypicalRequest(t delay.Threshold, wasHarmed bool) bool {
 	var delays recurrence
 	for _, slot := range w.slots {
-		if slot.longestDelaySeconds > delay.HarmfulSeconds {
+		if slot.longestDelaySeconds > t.Seconds() {
 			delays.add(slot.began)
 		}
 	}
@@ -31,7 +31,7 @@ func (w *latencyWindow) keepsDelayingTypicalRequest(wasHarmed bool) bool {
 	tally, _ := w.addUp()
 	recurs := wasHarmed || delays.outlasts(longestBurst)
 
-	return recurs && tally.HarmsTypicalRequest(wasHarmed)
+	return recurs && tally.HarmsTypicalRequest(t, wasHarmed)
 }
 
 // hasWorseRareDelay prefers a delay that reaches the thresholds to a longer delay that does not.

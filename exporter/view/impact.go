@@ -30,7 +30,8 @@ func (r *Row) ImpactText() string {
 }
 
 func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
-	found := harm.WithRareRequests(impactOfThrottling(c), c.RareRequestDelaySeconds)
+	found := harm.WithThreshold(impactOfThrottling(c), c.MaxDelaySeconds())
+	found = harm.WithRareRequests(found, c.RareRequestDelaySeconds)
 	found = harm.WithQueue(found, c.LastingQueue())
 
 	return harm.WithDroppedDatagrams(found, c.DroppedDatagramsPerSecond)
@@ -43,7 +44,7 @@ func impactOfThrottling(c *sampler.Container) *v1alpha1.Impact {
 	switch {
 	case c.HarmfulDelay().Seconds > 0:
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: added.Seconds, LowerBound: added.AtLeast}
-	case ratio <= limit.Budget && !c.KeepsQueuing:
+	case ratio <= limit.Budget && !c.KeepsQueuing && c.ToleratedDelay().Seconds == 0:
 		return nil
 	case c.IsBatch():
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}

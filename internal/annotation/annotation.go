@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
 // Key is the key of an annotation.
@@ -31,6 +32,9 @@ func Budget() Key { return Key{BudgetName, resemblesBudget} }
 // Sensitivity returns the key of the annotation latency-sensitive.
 func Sensitivity() Key { return Key{SensitivityName, resemblesSensitivity} }
 
+// MaxDelay returns the key of the annotation max-delay.
+func MaxDelay() Key { return Key{delay.Annotation, resemblesMaxDelay} }
+
 // IsBudgetOff reports whether a throttle budget accepts any throttling. YAML 1.1 turns an unquoted off into false.
 func IsBudgetOff(text string) bool {
 	word := strings.TrimSpace(text)
@@ -40,6 +44,13 @@ func IsBudgetOff(text string) bool {
 // resemblesSensitivity needs the project's name, because other tools have keys about latency too.
 func resemblesSensitivity(text string) bool {
 	return strings.Contains(text, "gossip") && (strings.Contains(text, "latency") || strings.Contains(text, "sensitiv"))
+}
+
+// resemblesMaxDelay needs a part of the project's name, because other tools have keys about delays too.
+func resemblesMaxDelay(text string) bool {
+	isOurs := strings.Contains(text, "gossip") || strings.Contains(text, "kernel")
+	isAboutDelay := strings.Contains(text, "delay") || strings.Contains(text, "/max")
+	return isOurs && isAboutDelay
 }
 
 // resemblesBudget reports whether a text contains two of the three words of the key.
@@ -71,6 +82,11 @@ func (k Key) find(values, applied map[string]string) string {
 // annotations of the object's workload, and may be nil.
 func (k Key) IsOn(object metav1.Object, applied map[string]string) bool {
 	return k.find(object.GetAnnotations(), applied) != "" || k.find(object.GetLabels(), applied) != ""
+}
+
+// NeedsCheck reports whether the metadata of a workload shows any sign of the key.
+func (k Key) NeedsCheck(workload metav1.Object) bool {
+	return k.IsOn(workload, nil) || k.MayBeInTemplate(workload)
 }
 
 // CheckMetadata describes a misspelled key or a label on a workload or a namespace, or returns "".

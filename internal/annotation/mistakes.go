@@ -48,12 +48,6 @@ func CheckNamespace(namespace metav1.Object, containers Containers) []string {
 	)
 }
 
-// NeedsCheck reports whether the metadata of a workload shows any sign of the annotation.
-func NeedsCheck(workload metav1.Object) bool {
-	key := Sensitivity()
-	return key.IsOn(workload, nil) || key.MayBeInTemplate(workload)
-}
-
 // Check describes the mistakes on a workload's object and in its templates.
 func (w Workload) Check(budgetIsOff bool) []string {
 	if w.object == nil {
@@ -68,12 +62,12 @@ func (w Workload) Check(budgetIsOff bool) []string {
 	saysFalse := written.isValid && written.IsEmpty()
 
 	switch {
-	case AppliesTo(w.Ref):
+	case w.Ref.HasOwnAnnotations():
 		return dropEmpty(written.checkValue(w.object.GetKind(), w.Containers), inMetadata, inTemplates, written.checkBudget(budgetIsOff))
 	case w.Ref.IsBatch() && saysFalse && !isMisplaced:
 		return nil
 	case written.exists || isMisplaced:
-		return []string{w.describeWrongObject(w.object.GetKind())}
+		return []string{w.describeWrongObject(key, w.object.GetKind())}
 	}
 	return nil
 }
@@ -85,10 +79,8 @@ func (w Written) checkBudget(isOff bool) string {
 	return ""
 }
 
-// CheckPod describes the key on one of the workload's pods, or returns "". If a template has the key, Check describes it.
-func (w Workload) CheckPod(pod metav1.Object) string {
-	key := Sensitivity()
-
+// CheckPod describes a key on one of the workload's pods, or returns "". A key in a template is the workload's mistake.
+func (w Workload) CheckPod(key Key, pod metav1.Object) string {
 	var applied map[string]string
 	if w.object != nil {
 		if key.CheckTemplates(w.object) != "" {
@@ -100,17 +92,17 @@ func (w Workload) CheckPod(pod metav1.Object) string {
 	if !key.IsOn(pod, applied) {
 		return ""
 	}
-	return w.describeWrongObject("pod")
+	return w.describeWrongObject(key, "pod")
 }
 
 // describeWrongObject says that the key has no effect on a kind of object that belongs to the workload.
-func (w Workload) describeWrongObject(kind string) string {
+func (w Workload) describeWrongObject(key Key, kind string) string {
 	ignored := "the annotation is ignored on a " + kind
 
 	switch {
-	case w.Ref.IsBatch():
+	case w.Ref.IsBatch() && key.Name == SensitivityName:
 		return ignored + ", because the delay of batch work is not measured"
-	case AppliesTo(w.Ref):
+	case w.Ref.HasOwnAnnotations():
 		return ignored + "; annotate the " + owner.CanonicalKind(w.Ref.Kind)
 	}
 	return ignored + "; annotate the namespace"

@@ -53,7 +53,7 @@ func specOf(workload *unstructured.Unstructured) (spec workloadSpec) {
 func ReadWorkload(ctx context.Context, api client.Reader, ref owner.Ref, names []string) Workload {
 	w := Workload{Ref: ref}
 	kind := owner.CanonicalKind(ref.Kind)
-	if version := podtemplate.APIVersion(kind); version != "" {
+	if version := owner.APIVersion(kind); version != "" {
 		w.object = getObject(ctx, api, corev1.ObjectReference{APIVersion: version, Kind: kind, Namespace: ref.Namespace, Name: ref.Name})
 		if w.object == nil {
 			return w
@@ -173,7 +173,7 @@ func (c *Containers) addTemplates(ctx context.Context, api client.Reader, namesp
 	options := &client.ListOptions{Namespace: namespace, Limit: pageSize}
 	for !c.hasAll(names) {
 		var page unstructured.UnstructuredList
-		page.SetAPIVersion(podtemplate.APIVersion(kind))
+		page.SetAPIVersion(owner.APIVersion(kind))
 		page.SetKind(kind + "List")
 		if err := api.List(ctx, &page, options); err != nil {
 			return err

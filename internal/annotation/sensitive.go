@@ -5,8 +5,6 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // This file defines the annotation with which an owner says which containers somebody waits for. Package
@@ -130,10 +128,6 @@ func (c Containers) has(name string) bool { return slices.Contains(c.names, name
 func (c Containers) mayHave(name string) bool { return !c.isComplete || c.has(name) }
 
 func (c Containers) hasAll(names []string) bool { return len(filter(names, c.has)) == len(names) }
-
-// AppliesTo reports whether the operator reads the annotation on a workload. Bare pods and custom kinds have
-// only their namespace's annotation. Batch work is never latency-sensitive.
-func AppliesTo(workload owner.Ref) bool { return workload.IsService() && workload.IsRecurring() }
 
 func filter(names []string, keep func(string) bool) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !keep(name) })

@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -15,9 +16,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
 )
 
-// Setting is the current state of the annotation for one workload. In the zero value, that state is unknown.
+// Setting is the current state of the annotation latency-sensitive for one workload. In the zero value, that state is unknown.
 type Setting struct {
-	// Mistakes are sentences about the workload, its pods and its namespace.
+	// Mistakes are sentences about the workload, its pods and its namespace. They also cover the annotation max-delay.
 	Mistakes []string
 
 	value      SensitiveContainers
@@ -47,7 +48,7 @@ func ReadSetting(ctx context.Context, api client.Reader, ref owner.Ref) Setting 
 	}
 
 	s := Setting{containers: w.Containers, lasting: w.listLastingContainers()}
-	if AppliesTo(ref) {
+	if ref.HasOwnAnnotations() {
 		own := SensitivityIn(w.annotations())
 		s.value = own.Or(inherited.SensitiveContainers, w.Containers)
 		s.kept = filter(s.value.Names, w.Containers.mayHave)
@@ -59,10 +60,17 @@ func ReadSetting(ctx context.Context, api client.Reader, ref owner.Ref) Setting 
 	}
 
 	budget := cmp.Or(w.annotations()[BudgetName], namespace.Annotations[BudgetName])
-	s.addMistakes(ref.String(), w.Check(IsBudgetOff(budget))...)
-	s.addMistakeOfPods(w)
-	s.addMistakeOfTemplateSource(ctx, api, w)
-	s.addMistakes("namespace/"+ref.Namespace, CheckNamespace(namespace, inNamespace)...)
+	s.addMistakes(Sensitivity(), ref.String(), w.Check(IsBudgetOff(budget))...)
+	s.addMistakes(MaxDelay(), ref.String(), w.CheckMaxDelay()...)
+
+	source := w.readTemplateSource(ctx, api)
+	for _, key := range []Key{Sensitivity(), MaxDelay()} {
+		s.addMistakeOfPods(key, w)
+		s.addMistakeOfTemplateSource(key, w, source)
+	}
+
+	s.addMistakes(Sensitivity(), "namespace/"+ref.Namespace, CheckNamespace(namespace, inNamespace)...)
+	s.addMistakes(MaxDelay(), "namespace/"+ref.Namespace, CheckMaxDelayIn(namespace)...)
 
 	return s
 }
@@ -104,33 +112,36 @@ func (w Workload) listLastingContainers() (names []string) {
 	return names
 }
 
-func (s *Setting) addMistakes(object string, mistakes ...string) {
+func (s *Setting) addMistakes(key Key, object string, mistakes ...string) {
 	for _, mistake := range mistakes {
-		s.Mistakes = append(s.Mistakes, fmt.Sprintf("%s on %s: %s.", Annotation, object, mistake))
+		s.Mistakes = append(s.Mistakes, fmt.Sprintf("%s on %s: %s.", key.Name, object, mistake))
 	}
 }
 
 // addMistakeOfPods mentions only one pod, because replicas repeat a mistake.
-func (s *Setting) addMistakeOfPods(w Workload) {
+func (s *Setting) addMistakeOfPods(key Key, w Workload) {
 	for _, pod := range w.pods {
-		if mistake := w.CheckPod(&pod); mistake != "" {
-			s.addMistakes("pod/"+pod.Name, mistake)
+		if mistake := w.CheckPod(key, &pod); mistake != "" {
+			s.addMistakes(key, "pod/"+pod.Name, mistake)
 			return
 		}
 	}
 }
 
-// addMistakeOfTemplateSource checks the Deployment from which a Rollout takes its template.
-func (s *Setting) addMistakeOfTemplateSource(ctx context.Context, api client.Reader, w Workload) {
+// readTemplateSource returns the Deployment from which a Rollout takes its template, or nil.
+func (w Workload) readTemplateSource(ctx context.Context, api client.Reader) *unstructured.Unstructured {
 	ref := w.spec.WorkloadRef
 	ref.Namespace = w.Ref.Namespace
 	if ref.Name == "" {
-		return
+		return nil
 	}
+	return getObject(ctx, api, ref)
+}
 
-	source := getObject(ctx, api, ref)
-	if source != nil && Sensitivity().IsOn(source, w.annotations()) {
-		s.addMistakes(owner.NewRef(ref.Namespace, ref.Kind, ref.Name).String(), w.describeWrongObject(ref.Kind+" that only provides a template"))
+func (s *Setting) addMistakeOfTemplateSource(key Key, w Workload, source *unstructured.Unstructured) {
+	if source != nil && key.IsOn(source, w.annotations()) {
+		ref := owner.NewRef(w.Ref.Namespace, source.GetKind(), source.GetName())
+		s.addMistakes(key, ref.String(), w.describeWrongObject(key, source.GetKind()+" that only provides a template"))
 	}
 }
 
@@ -162,7 +173,7 @@ func (s Setting) listOthers(container string) []string {
 
 func (s Setting) formatCommand(workload owner.Ref, v SensitiveContainers) string {
 	words := []string{"kubectl", "annotate", "namespace", workload.Namespace}
-	if AppliesTo(workload) {
+	if workload.HasOwnAnnotations() {
 		words = []string{"kubectl", "annotate", workload.Kind, workload.Name, "-n", workload.Namespace}
 	}
 

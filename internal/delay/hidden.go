@@ -28,16 +28,16 @@ type Steps []*event.RecordedRequests
 
 // HiddenDelay returns the seconds that the CPU limit adds at least to the most delayed 1% of all requests, or 0 unless that
 // time is harmful. The delayed requests alone must make the container a server, because scrapes can be that 1%.
-func (steps Steps) HiddenDelay(c Container) float64 {
+func (steps Steps) HiddenDelay(c Container, threshold Threshold) float64 {
 	const wasHarmed = false
 	all := steps.addUp()
-	delayed, recurs := steps.keepDelayed(wasHarmed)
+	delayed, recurs := steps.keepDelayed(threshold, wasHarmed)
 	if !recurs || delayed.ServerRequests(c) == nil || steps.mayFollowSchedule() {
 		return 0
 	}
 
 	seconds := delayed.delayAmong(all)
-	if !isHarmful(seconds, all.durationAt(slowTenth), wasHarmed) {
+	if !threshold.isExceeded(seconds, all.durationAt(slowTenth), wasHarmed) {
 		return 0
 	}
 	return seconds
@@ -45,13 +45,13 @@ func (steps Steps) HiddenDelay(c Container) float64 {
 
 // ContinuingDelay is like HiddenDelay, for a server that is known to be harmed. Even if a stall has filled most of the
 // window, the other steps show whether the delays continue.
-func (steps Steps) ContinuingDelay() float64 {
+func (steps Steps) ContinuingDelay(threshold Threshold) float64 {
 	const wasHarmed = true
-	delayed, recurs := steps.keepDelayed(wasHarmed)
+	delayed, recurs := steps.keepDelayed(threshold, wasHarmed)
 	if !recurs {
 		return 0
 	}
-	return delayed.notableDelayAmong(steps.addUp())
+	return delayed.notableDelayAmong(steps.addUp(), threshold)
 }
 
 // DelayBesideSlowest returns the seconds that the CPU limit adds at least to the most delayed 1% of the requests. It returns 0
@@ -63,8 +63,8 @@ func (steps Steps) DelayBesideSlowest() float64 {
 		return 0
 	}
 
-	delayed, _ := steps.keepDelayed(wasHarmed)
-	return delayed.notableDelayAmong(all)
+	delayed, _ := steps.keepDelayed(Threshold{}, wasHarmed)
+	return delayed.notableDelayAmong(all, Threshold{})
 }
 
 func (steps Steps) addUp() *Tally {
@@ -76,11 +76,11 @@ func (steps Steps) addUp() *Tally {
 }
 
 // keepDelayed returns the requests with a harmful delay, and whether they outlast one burst.
-func (steps Steps) keepDelayed(wasHarmed bool) (delayed *Tally, recurs bool) {
+func (steps Steps) keepDelayed(threshold Threshold, wasHarmed bool) (delayed *Tally, recurs bool) {
 	delayed = &Tally{}
 	var delayedSteps int
 	for _, step := range steps {
-		kept := delayedIn(step, wasHarmed)
+		kept := delayedIn(step, threshold, wasHarmed)
 		delayed.Add(kept.Recorded())
 		if kept.countMeasured() > 0 {
 			delayedSteps++
@@ -92,7 +92,7 @@ func (steps Steps) keepDelayed(wasHarmed bool) (delayed *Tally, recurs bool) {
 
 // delayedIn returns a step's groups with a harmful delay. A group of one step rarely mixes two causes, as a group of
 // the whole window does. The result is empty if the step's measured requests are not representative.
-func delayedIn(step *event.RecordedRequests, wasHarmed bool) (t Tally) {
+func delayedIn(step *event.RecordedRequests, threshold Threshold, wasHarmed bool) (t Tally) {
 	t.Add(step)
 	if t.hasManySkipped() {
 		return Tally{}
@@ -101,7 +101,7 @@ func delayedIn(step *event.RecordedRequests, wasHarmed bool) (t Tally) {
 	t.skipped = 0
 	for i, g := range t.measured {
 		count := float64(max(g.Count, 1))
-		if !isHarmful(g.ThrottledSeconds/count, g.Seconds/count, wasHarmed) {
+		if !threshold.isExceeded(g.ThrottledSeconds/count, g.Seconds/count, wasHarmed) {
 			t.measured[i] = event.RequestGroup{}
 		}
 	}
@@ -119,8 +119,8 @@ func (t *Tally) delayAmong(all *Tally) float64 {
 }
 
 // notableDelayAmong is like delayAmong, but returns 0 if the time is too short for harm to continue.
-func (t *Tally) notableDelayAmong(all *Tally) float64 {
-	if seconds := t.delayAmong(all); seconds > ContinuingFactor*HarmfulSeconds {
+func (t *Tally) notableDelayAmong(all *Tally, threshold Threshold) float64 {
+	if seconds := t.delayAmong(all); seconds > ContinuingFactor*threshold.Seconds() {
 		return seconds
 	}
 	return 0

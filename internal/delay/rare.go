@@ -21,11 +21,9 @@ func (t *Tally) TypicalDelay() float64 {
 }
 
 // HarmsTypicalRequest applies the thresholds of a server to the TypicalDelay. Set wasHarmed if they were already reached.
-func (t *Tally) HarmsTypicalRequest(wasHarmed bool) bool {
+func (t *Tally) HarmsTypicalRequest(threshold Threshold, wasHarmed bool) bool {
 	seconds, throttledSeconds := t.averageTypical()
-	_, harmful := Evidence{SlowestSeconds: &seconds, ThrottledSeconds: &throttledSeconds}.Harm(wasHarmed)
-
-	return harmful
+	return threshold.isExceeded(throttledSeconds, seconds, wasHarmed)
 }
 
 func (t *Tally) averageTypical() (seconds, throttledSeconds float64) {

@@ -41,8 +41,8 @@ func (q Queue) Estimate() *float64 {
 }
 
 // Matters reports whether the queue is worth a finding. Set wasHarmed if the queue was already reported.
-func (q Queue) Matters(wasHarmed bool) bool {
-	return q.IsSaturated() || (q.Seconds != nil && *q.Seconds > hysteresisFactor(wasHarmed)*HarmfulSeconds)
+func (q Queue) Matters(threshold Threshold, wasHarmed bool) bool {
+	return q.IsSaturated() || (q.Seconds != nil && *q.Seconds > hysteresisFactor(wasHarmed)*threshold.Notable().Seconds())
 }
 
 // MissesQueue reports whether work may have queued for much longer than the slowest traced requests took.
@@ -50,7 +50,7 @@ func (q Queue) Matters(wasHarmed bool) bool {
 // be a small part of the latency. slowestSeconds may be nil.
 func MissesQueue(slowestSeconds *float64, q Queue) bool {
 	const wasHarmed = false
-	if slowestSeconds == nil || !q.Matters(wasHarmed) {
+	if slowestSeconds == nil || !q.Matters(Threshold{}, wasHarmed) {
 		return false
 	}
 	return q.IsSaturated() || *q.Seconds > MissedQueueFactor**slowestSeconds

@@ -46,7 +46,7 @@ func OfPod(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
 	byAlert := OfAlert(e.Values)
 	if exceedsBudget || byAlert != nil || e.Requests != nil || queue.IsReported() {
 		byLimit := WithRareRequests(ofThrottling(k.Ref(), DelayEvidence(e), k.Status.Impact), e.RareRequestDelaySeconds)
-		byLimit = Worst(byAlert, byLimit)
+		byLimit = WithThreshold(Worst(byAlert, byLimit), e.MaxDelaySeconds)
 		found = Worst(found, WithQueue(byLimit, queue))
 	}
 
@@ -70,7 +70,8 @@ func OfWorkload(workload owner.Ref, finding v1alpha1.Finding, e v1alpha1.Workloa
 		return ofThrottling(workload, delay.Evidence{}, nil)
 	}
 
-	found := WithQueue(ofRequests(workload, e, last), delay.Queue{Seconds: e.QueueSeconds, Saturated: e.Saturated})
+	found := WithThreshold(ofRequests(workload, e, last), e.MaxDelaySeconds)
+	found = WithQueue(found, delay.Queue{Seconds: e.QueueSeconds, Saturated: e.Saturated})
 	found = WithDroppedDatagrams(found, e.DroppedDatagramsPerSecond)
 	found = WithRareRequests(found, e.RareRequestDelaySeconds)
 	if e.LatencySensitive {
@@ -88,9 +89,9 @@ func OfWorkload(workload owner.Ref, finding v1alpha1.Finding, e v1alpha1.Workloa
 func ofRequests(workload owner.Ref, e v1alpha1.WorkloadEvidence, last *v1alpha1.Impact) *v1alpha1.Impact {
 	if e.AlertImpact != nil {
 		// The alert can be about other harm, or be older than the measurement of the worst replica.
-		return Worst(e.AlertImpact, ofThrottling(workload, serverEvidence(e.Requests, nil), last))
+		return Worst(e.AlertImpact, ofThrottling(workload, serverEvidence(e.Requests, nil, e.MaxDelaySeconds), last))
 	}
-	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds), last)
+	return ofThrottling(workload, serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds, e.MaxDelaySeconds), last)
 }
 
 // WithRareRequests adds the delay of rare requests to an impact without harm, or to queued work. Both arguments may be nil.
@@ -120,7 +121,7 @@ func rankedRareDelay(i *v1alpha1.Impact) float64 {
 // while work keeps queuing.
 func WithQueue(i *v1alpha1.Impact, q delay.Queue) *v1alpha1.Impact {
 	const alreadyReported = true
-	if !q.Matters(alreadyReported) || IsSensitive(i) {
+	if i == nil || !q.Matters(ThresholdOf(i), alreadyReported) || IsSensitive(i) {
 		return i
 	}
 
@@ -133,6 +134,7 @@ func WithQueue(i *v1alpha1.Impact, q delay.Queue) *v1alpha1.Impact {
 	case i.Type == v1alpha1.ImpactNoMeasuredHarm:
 		queued.Type = v1alpha1.ImpactQueuedWork
 		queued.RareRequestDelaySeconds = i.RareRequestDelaySeconds
+		queued.MaxDelaySeconds = i.MaxDelaySeconds
 		if i.DelaySeconds >= delay.MinStatedSeconds && !i.LowerBound {
 			queued.DelaySeconds = i.DelaySeconds
 		}
@@ -159,15 +161,17 @@ func queueSeconds(i *v1alpha1.Impact) float64 { return ptr.Deref(queueOf(i).Esti
 
 // DelayEvidence returns a pod's evidence about its requests. The result is empty unless the pod is a server.
 func DelayEvidence(e *v1alpha1.Evidence) delay.Evidence {
-	if e.RequestsWithheld == event.RequestsHeld { // No bound matters beside the duration of held responses.
-		return serverEvidence(e.Requests, nil)
+	// No bound matters beside the duration of held responses, unless the workload has stated its threshold.
+	exporterFoundHarm := e.MaxDelaySeconds > 0 && e.Requests != nil && !e.Requests.BelowThreshold
+	if e.RequestsWithheld == event.RequestsHeld && !exporterFoundHarm {
+		return serverEvidence(e.Requests, nil, e.MaxDelaySeconds)
 	}
 
 	// A user's own finding can have the lower bound without e.Requests. Only the other request fields then
 	// show that the pod is a server.
 	sawRequests := e.ThrottledRequestsPercent != nil || e.RequestsWithheld != ""
 	if e.Requests != nil || !sawRequests || e.ThrottleDelayLowerBoundSeconds == nil {
-		return serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds)
+		return serverEvidence(e.Requests, e.ThrottleDelayLowerBoundSeconds, e.MaxDelaySeconds)
 	}
 
 	bound := *e.ThrottleDelayLowerBoundSeconds
@@ -181,7 +185,7 @@ func DelayEvidence(e *v1alpha1.Evidence) delay.Evidence {
 }
 
 // serverEvidence returns no evidence if r is nil, because the container is then not known to be a server.
-func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64) delay.Evidence {
+func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64, maxDelaySeconds float64) delay.Evidence {
 	if r == nil {
 		return delay.Evidence{}
 	}
@@ -191,11 +195,12 @@ func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64) delay.Evidence 
 		LowerBoundSeconds: boundSeconds,
 		BelowThreshold:    r.BelowThreshold,
 		HiddenSeconds:     r.HiddenDelaySeconds,
+		Threshold:         delay.ReportedThreshold(maxDelaySeconds),
 	}
 }
 
 // IsStreamed reports whether a measured delay misses later parts of the responses. r may be nil.
-func IsStreamed(r *v1alpha1.Requests) bool { return serverEvidence(r, nil).IsStreamed() }
+func IsStreamed(r *v1alpha1.Requests) bool { return serverEvidence(r, nil, 0).IsStreamed() }
 
 // OfRule returns the impact that the Prometheus rules record with the given label "evidence" and the given
 // value. It returns nil if the record is not about harm by the CPU limit, or the value is out of range.
@@ -381,7 +386,9 @@ func Worst(a, b *v1alpha1.Impact) *v1alpha1.Impact {
 }
 
 // IsCurrentCost reports whether an impact shows what work loses now, harmful or not. i may be nil.
-func IsCurrentCost(i *v1alpha1.Impact) bool { return !IsPast(i) && (Matters(i) || HasRareRequests(i)) }
+func IsCurrentCost(i *v1alpha1.Impact) bool {
+	return !IsPast(i) && (Matters(i) || HasRareRequests(i) || IsTolerated(i))
+}
 
 // Precedes reports whether a container's row shows a instead of b. A current cost precedes a past impact of any size.
 // Both impacts may be nil.
@@ -400,7 +407,7 @@ func HaveSameKind(a, b *v1alpha1.Impact) bool {
 	return TypeOf(a) == TypeOf(b) && IsSensitive(a) == IsSensitive(b)
 }
 
-// HasChanged reports whether an impact is worth storing again, because its kind or saturation has changed, it has
+// HasChanged reports whether an impact is worth storing again, because its kind, saturation or threshold has changed, it has
 // ended or resumed, or a value in its cell has changed by more than 20%. Both impacts may be nil.
 func HasChanged(before, after *v1alpha1.Impact) bool {
 	if !HaveSameKind(before, after) || IsPast(before) != IsPast(after) || IsSaturated(before) != IsSaturated(after) {
@@ -411,7 +418,10 @@ func HasChanged(before, after *v1alpha1.Impact) bool {
 	if HasRareRequests(before) || HasRareRequests(after) {
 		return differs(before.RareRequestDelaySeconds, after.RareRequestDelaySeconds)
 	}
-	if !Matters(after) {
+	if before != nil && ThresholdOf(before).Seconds() != ThresholdOf(after).Seconds() {
+		return true
+	}
+	if !Matters(after) && !IsTolerated(before) && !IsTolerated(after) {
 		return false
 	}
 

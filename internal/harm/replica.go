@@ -43,7 +43,7 @@ func IsPodAffected(k *v1alpha1.KernelWhisper) bool {
 
 func harmOf(r v1alpha1.Replica) *v1alpha1.Impact {
 	delaysRareRequests := HasRareRequests(r.Impact) && excessThrottling(r) > 0
-	if Matters(r.Impact) || delaysRareRequests {
+	if Matters(r.Impact) || delaysRareRequests || IsTolerated(r.Impact) {
 		return r.Impact
 	}
 	return nil

@@ -22,15 +22,17 @@ const (
 
 // asSensitive returns what an impact means for a latency-sensitive workload. rareDelayIsHarmless is the exporter's verdict.
 func asSensitive(i *v1alpha1.Impact, rareDelayIsHarmless bool) *v1alpha1.Impact {
-	const minSeconds = delay.ContinuingFactor * delay.HarmfulSeconds // Alerts and users' own findings have no verdict.
+	threshold := ThresholdOf(i)
+	minSeconds := delay.ContinuingFactor * threshold.Seconds() // Alerts and users' own findings have no verdict.
+	toleratesQueue := !IsSaturated(i) && threshold.Excuses(i.QueueSeconds)
 
 	switch {
-	case i.Type == v1alpha1.ImpactQueuedWork:
+	case i.Type == v1alpha1.ImpactQueuedWork && !toleratesQueue:
 		queued := *i
 		queued.LatencySensitive = true
 		return &queued
 	case i.RareRequestDelaySeconds > minSeconds && !rareDelayIsHarmless:
-		return ofAwaitedRequests(i.RareRequestDelaySeconds)
+		return WithThreshold(ofAwaitedRequests(i.RareRequestDelaySeconds), i.MaxDelaySeconds)
 	}
 	return i
 }

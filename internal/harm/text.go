@@ -77,6 +77,12 @@ func formatSize(i *v1alpha1.Impact) string {
 		if HasRareRequests(i) {
 			return formatRareDelay(i.RareRequestDelaySeconds)
 		}
+		if IsTolerated(i) && i.LowerBound { // The real delay may be above the threshold.
+			return formatDelay(i)
+		}
+		if IsTolerated(i) {
+			return formatDelay(i) + ", tolerated"
+		}
 		return "none measured"
 	}
 	return string(TypeOf(i))
@@ -211,7 +217,9 @@ func describeWithoutHarm(i *v1alpha1.Impact) string {
 	switch {
 	case HasRareRequests(i):
 		return describeRareDelay(i, i.RareRequestDelaySeconds) + ". They may be probes or scrapes"
-	case i.DelaySeconds > delay.HarmfulSeconds:
+	case IsTolerated(i) && i.LowerBound:
+		return describeDelay(i) + ". That is too little for an alert, but the real delay can be several times as long"
+	case i.DelaySeconds > ThresholdOf(i).Seconds():
 		return describeDelay(i) + ", which is too little or too brief for an alert"
 	case i.DelaySeconds >= delay.MinStatedSeconds:
 		return describeDelay(i) + ", which is too little for an alert"

@@ -67,6 +67,25 @@ func (r Ref) MayWait(isServer bool) bool { return !r.IsService() && !isServer }
 // IsRecurring reports whether the workload is known to run again under the same name.
 func (r Ref) IsRecurring() bool { return findKind(r.Kind).recurring }
 
+// HasOwnAnnotations reports whether the annotations about delays are read from the workload's object. Other workloads,
+// such as bare pods, batch work and custom kinds, have only their namespace's annotations.
+func (r Ref) HasOwnAnnotations() bool { return r.IsService() && r.IsRecurring() }
+
+// APIVersion returns the API version of a kind, or "" if kernel-gossip's Helm chart grants no
+// permission to read that kind.
+func APIVersion(kind string) string {
+	switch kind {
+	case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet":
+		return "apps/v1"
+	case "Job", "CronJob":
+		return "batch/v1"
+	case "Rollout":
+		return "argoproj.io/v1alpha1"
+	}
+
+	return ""
+}
+
 // joinKinds returns a regular expression for the kinds whose traits meet a condition.
 func joinKinds(matches func(traits) bool) string {
 	var names []string

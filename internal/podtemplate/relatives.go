@@ -37,7 +37,7 @@ func isKnativeRevision(o metav1.Object) bool {
 // and a Rollout with a workloadRef do. For any other or an unreadable workload, it returns the argument.
 func (r *Reader) TemplateSource(ctx context.Context, id change.Workload) change.Workload {
 	mayBeCopy := id.Kind == "Rollout" || strings.HasSuffix(id.Name, flaggerSuffix)
-	if !mayBeCopy || APIVersion(id.Kind) == "" {
+	if !mayBeCopy || owner.APIVersion(id.Kind) == "" {
 		return id
 	}
 

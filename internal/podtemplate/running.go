@@ -22,6 +22,8 @@ import (
 type Pod struct {
 	Name, Node string
 	Owner      owner.Workload
+	// Team is the value of the pod's label Reader.TeamLabel.
+	Team string
 	// LimitCores is the container's CPU limit, or 0 if it has none.
 	LimitCores float64
 	// Resized is true if the pod was resized in place.
@@ -35,11 +37,12 @@ type Pod struct {
 }
 
 // DescribePod returns a container of a pod. The empty name stands for the pod-level limit.
-func DescribePod(p *corev1.Pod, container string) Pod {
+func (r *Reader) DescribePod(p *corev1.Pod, container string) Pod {
 	return Pod{
 		Name:       p.Name,
 		Node:       p.Spec.NodeName,
 		Owner:      owner.Of(p),
+		Team:       p.Labels[r.TeamLabel],
 		LimitCores: CPULimitOf(p, container),
 		Resized:    wasResized(p),
 		Pending:    p.Status.Phase == corev1.PodPending,
@@ -67,12 +70,12 @@ type Replicas struct {
 }
 
 // describeReplicas describes a container in each pod of a workload.
-func describeReplicas(kind string, pods []corev1.Pod, container string) (all []Pod) {
+func (r *Reader) describeReplicas(kind string, pods []corev1.Pod, container string) (all []Pod) {
 	for i := range pods {
 		p := &pods[i]
 		isStranger := kind == "CronJob" && metav1.GetControllerOfNoCopy(p) == nil // A CronJob adopts no pods.
 		if p.DeletionTimestamp == nil && !isStranger {
-			all = append(all, DescribePod(p, container))
+			all = append(all, r.DescribePod(p, container))
 		}
 	}
 	return all
@@ -198,7 +201,7 @@ func (r *Reader) listRunning(ctx context.Context, namespace, selector string) (m
 		for i := range page.Items {
 			if p := &page.Items[i]; IsRunning(p) {
 				workload := owner.Of(p).In(namespace)
-				all[workload] = append(all[workload], summarizePod(p))
+				all[workload] = append(all[workload], r.summarizePod(p))
 			}
 		}
 		if page.Continue == "" {
@@ -208,13 +211,13 @@ func (r *Reader) listRunning(ctx context.Context, namespace, selector string) (m
 	}
 }
 
-func summarizePod(p *corev1.Pod) runningPod {
+func (r *Reader) summarizePod(p *corev1.Pod) runningPod {
 	limits := map[string]float64{"": CPULimitOf(p, "")} // The empty name stands for the pod-level limit.
 	for _, c := range slices.Concat(p.Spec.Containers, p.Spec.InitContainers) {
 		limits[c.Name] = CPULimitOf(p, c.Name)
 	}
 	return runningPod{
-		Pod:        DescribePod(p, ""),
+		Pod:        r.DescribePod(p, ""),
 		labelKeys:  slices.Sorted(maps.Keys(p.Labels)),
 		limitCores: limits,
 		custom:     hasCustomOwner(p),

@@ -32,7 +32,7 @@ func TestRunningLimits(t *testing.T) {
 		"a bare pod with a CronJob's labels": {"CronJob", corev1.PodStatus{}, nil},
 	} {
 		pod := corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "app", Resources: *limited("1100m")}}}, Status: c.status}
-		assert.Equal(t, c.want, describeReplicas(c.kind, []corev1.Pod{pod}, "app"), name)
+		assert.Equal(t, c.want, (&Reader{}).describeReplicas(c.kind, []corev1.Pod{pod}, "app"), name)
 	}
 }
 

@@ -74,6 +74,9 @@ var ErrGone = errors.New("the workload does not exist")
 
 // Reader reads workloads. It is safe for concurrent use.
 type Reader struct {
+	// TeamLabel is the key of the pods' label that has their team. Set it before the first read.
+	TeamLabel string
+
 	client client.Reader
 	logger *slog.Logger
 	lists  *cache.LRUExpireCache
@@ -84,26 +87,11 @@ func NewReader(c client.Reader, logger *slog.Logger) *Reader {
 	return &Reader{client: c, logger: logger, lists: cache.NewLRUExpireCache(maxLists)}
 }
 
-// APIVersion returns the API version of a kind, or "" if kernel-gossip's Helm chart grants no
-// permission to read that kind.
-func APIVersion(kind string) string {
-	switch kind {
-	case "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet":
-		return "apps/v1"
-	case "Job", "CronJob":
-		return "batch/v1"
-	case "Rollout":
-		return "argoproj.io/v1alpha1"
-	}
-
-	return ""
-}
-
 // Read returns the information about one container of a workload. The empty container name stands
 // for the pod-level resources. The last argument is the observed number of pods, or 0 if that
 // number is unknown.
 func (r *Reader) Read(ctx context.Context, id change.Workload, container string, replicas int64) (Workload, error) {
-	if APIVersion(id.Kind) == "" {
+	if owner.APIVersion(id.Kind) == "" {
 		return r.readCustom(ctx, id, container, replicas), nil
 	}
 
@@ -122,7 +110,7 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 		return w, fmt.Errorf("reading %s %s/%s: %w", id.Kind, id.Namespace, id.Name, err)
 	}
 
-	w.Reference = &metav1.OwnerReference{APIVersion: APIVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
+	w.Reference = &metav1.OwnerReference{APIVersion: owner.APIVersion(id.Kind), Kind: id.Kind, Name: id.Name, UID: object.GetUID()}
 	w.Rollout = RolloutOf(object, replicas)
 	w.ManagedFields = object.GetManagedFields()
 	w.Revision = isKnativeRevision(object)
@@ -142,10 +130,10 @@ func (r *Reader) Read(ctx context.Context, id change.Workload, container string,
 	}
 
 	pods, complete, podsErr := r.listWorkloadPods(ctx, id, selectorOf(object, template))
-	w.Replicas = Replicas{Complete: complete, Pods: describeReplicas(id.Kind, pods, container)}
-	w.Limited = summarizePod(&corev1.Pod{Spec: template.Spec}).limitedContainers()
+	w.Replicas = Replicas{Complete: complete, Pods: r.describeReplicas(id.Kind, pods, container)}
+	w.Limited = r.summarizePod(&corev1.Pod{Spec: template.Spec}).limitedContainers()
 	if len(pods) > 0 { // The newest pod also has the limits that are set on admission.
-		w.Limited = summarizePod(&pods[0]).limitedContainers()
+		w.Limited = r.summarizePod(&pods[0]).limitedContainers()
 	}
 
 	w.Lacks = lacksContainer(&template.Spec, container)
@@ -218,7 +206,7 @@ func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string)
 
 func (r *Reader) getObject(ctx context.Context, id change.Workload) (*unstructured.Unstructured, error) {
 	u := &unstructured.Unstructured{}
-	u.SetAPIVersion(APIVersion(id.Kind))
+	u.SetAPIVersion(owner.APIVersion(id.Kind))
 	u.SetKind(id.Kind)
 	return u, r.client.Get(ctx, client.ObjectKey{Namespace: id.Namespace, Name: id.Name}, u)
 }
@@ -254,7 +242,7 @@ func (r *Reader) findManager(ctx context.Context, object *unstructured.Unstructu
 			return
 		}
 
-		ownerIsReadable := ref.APIVersion != "" && ref.APIVersion == APIVersion(ref.Kind)
+		ownerIsReadable := ref.APIVersion != "" && ref.APIVersion == owner.APIVersion(ref.Kind)
 		if !ownerIsReadable {
 			break
 		}

@@ -41,8 +41,10 @@ type BatchFilter struct {
 	API  client.Reader
 	// Budget is the default budget, as ParseBudget returns it.
 	Budget string
-	Logger *slog.Logger
-	Now    func() time.Time
+	// TeamLabel is as in Options.
+	TeamLabel string
+	Logger    *slog.Logger
+	Now       func() time.Time
 
 	mu     sync.Mutex
 	known  map[objectName]knownBudget
@@ -70,16 +72,18 @@ const (
 // objectName identifies a workload, or a namespace if the kind is empty.
 type objectName struct{ namespace, kind, name string }
 
-// policy is what the annotations of one object say. A missing or invalid annotation leaves its field empty.
+// policy is what the metadata of one object says. A missing or invalid value leaves its field empty.
 type policy struct {
 	budget      string
 	sensitivity annotation.Written
+	team        string
 }
 
 // policyIn ignores invalid annotations, because the leader warns about them.
-func policyIn(annotations map[string]string) (p policy) {
-	p.budget, _ = ParseBudget(annotations[BudgetAnnotation])
-	p.sensitivity = annotation.SensitivityIn(annotations)
+func (f *BatchFilter) policyIn(m metav1.ObjectMeta) (p policy) {
+	p.budget, _ = ParseBudget(m.Annotations[BudgetAnnotation])
+	p.sensitivity = annotation.SensitivityIn(m.Annotations)
+	p.team = m.Labels[f.TeamLabel]
 	return p
 }
 
@@ -126,7 +130,7 @@ func (f *BatchFilter) isSensitive(ctx context.Context, reader budgetReader, work
 	}
 
 	var own annotation.Written
-	if annotation.AppliesTo(workload) {
+	if workload.HasOwnAnnotations() {
 		own = f.policyOf(ctx, reader, objectName{workload.Namespace, owner.CanonicalKind(workload.Kind), workload.Name}).sensitivity
 	}
 	inherited := f.policyOf(ctx, reader, objectName{namespace: workload.Namespace}).sensitivity.SensitiveContainers
@@ -164,7 +168,7 @@ type clockFunc func() time.Time
 
 func (now clockFunc) Now() time.Time { return now() }
 
-// policyOf returns what an object's annotations say. After an error, the last result stays.
+// policyOf returns what an object's metadata says. After an error, the last result stays.
 func (f *BatchFilter) policyOf(ctx context.Context, reader budgetReader, o objectName) policy {
 	now := f.Now()
 	f.mu.Lock()
@@ -179,8 +183,8 @@ func (f *BatchFilter) policyOf(ctx context.Context, reader budgetReader, o objec
 		return last.policy
 	}
 
-	annotations, err := f.readAnnotations(ctx, o)
-	current := policyIn(annotations)
+	metadata, err := f.readMetadata(ctx, o)
+	current := f.policyIn(metadata)
 	if err != nil {
 		f.Logger.WarnContext(ctx, "Failed to read a throttle budget",
 			"namespace", o.namespace, "kind", o.kind, "workload", o.name, "err", err)
@@ -207,19 +211,19 @@ func (f *BatchFilter) cacheBudget(o objectName, b knownBudget) {
 	f.known[o] = b
 }
 
-func (f *BatchFilter) readAnnotations(ctx context.Context, o objectName) (map[string]string, error) {
+func (f *BatchFilter) readMetadata(ctx context.Context, o objectName) (metav1.ObjectMeta, error) {
 	if o.kind != "" {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: budgetKinds()[o.kind], Kind: o.kind}}
 		err := f.API.Get(ctx, client.ObjectKey{Namespace: o.namespace, Name: o.name}, object)
-		return object.Annotations, client.IgnoreNotFound(err)
+		return object.ObjectMeta, client.IgnoreNotFound(err)
 	}
 
 	// Use List, because the operator's RBAC rules allow listing namespaces, but not getting them.
 	namespaces := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NamespaceList"}}
 	err := f.API.List(ctx, namespaces, client.MatchingFields{"metadata.name": o.namespace})
 	if err != nil || len(namespaces.Items) == 0 {
-		return nil, err
+		return metav1.ObjectMeta{}, err
 	}
 
-	return namespaces.Items[0].Annotations, nil
+	return namespaces.Items[0].ObjectMeta, nil
 }

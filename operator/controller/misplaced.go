@@ -55,18 +55,40 @@ func (r *reconciler) warnAboutPodAnnotations(ctx context.Context, w *v1alpha1.Ke
 	if !isListed && annotation.Budget().IsOn(pod, nil) {
 		r.Recorder.BadAnnotation(ctx, object, BudgetAnnotation, "the annotation is ignored on a pod; annotate the namespace")
 	}
-	if isListed && !annotation.Sensitivity().IsOn(pod, nil) {
+	hasKey := annotation.Sensitivity().IsOn(pod, nil) || annotation.MaxDelay().IsOn(pod, nil)
+	if isListed && !hasKey {
 		return
 	}
 
 	workload := annotation.ReadWorkload(ctx, r.api, w.Ref(), nil)
-	mistakes := []string{workload.CheckPod(pod)}
-	if !isListed { // The operator may read a ReplicaSet, but not list them.
-		const budgetIsOff = false
-		mistakes = append(mistakes, workload.Check(budgetIsOff)...)
+	warn := func(key annotation.Key, onWorkload []string) {
+		mistake := workload.CheckPod(key, pod)
+		if !isListed { // The operator may read a ReplicaSet, but not list them.
+			mistake = cmp.Or(mistake, cmp.Or(onWorkload...))
+		}
+		if mistake != "" {
+			r.Recorder.BadAnnotation(ctx, object, key.Name, mistake)
+		}
 	}
 
-	if mistake := cmp.Or(mistakes...); mistake != "" {
-		r.Recorder.BadAnnotation(ctx, object, annotation.Annotation, mistake)
+	const budgetIsOff = false
+	warn(annotation.Sensitivity(), workload.Check(budgetIsOff))
+	warn(annotation.MaxDelay(), workload.CheckMaxDelay())
+}
+
+// warnAboutMaxDelay warns about a namespace's or a workload's annotation that the exporters ignore.
+func (b *budgets) warnAboutMaxDelay(ctx context.Context, object corev1.ObjectReference, m *metav1.ObjectMeta) {
+	key := annotation.MaxDelay()
+
+	var mistakes []string
+	switch {
+	case object.Kind == "Namespace":
+		mistakes = annotation.CheckMaxDelayIn(m)
+	case key.NeedsCheck(m) && !isJobOfCronJob(object, m):
+		mistakes = annotation.ReadWorkload(ctx, b.api, owner.NewRef(m.Namespace, object.Kind, m.Name), nil).CheckMaxDelay()
+	}
+
+	for _, mistake := range mistakes {
+		b.warn(ctx, object, key.Name, mistake)
 	}
 }

@@ -34,13 +34,13 @@ func (b *budgets) addNamespaceSensitivity(ctx context.Context, to sensitiveObjec
 
 // addWorkloadSensitivity must be called after all namespaces were added.
 func (b *budgets) addWorkloadSensitivity(ctx context.Context, to sensitiveObjects, object corev1.ObjectReference, m *metav1.ObjectMeta, budget string) {
-	if !annotation.NeedsCheck(m) || isJobOfCronJob(object, m) {
+	if !annotation.Sensitivity().NeedsCheck(m) || isJobOfCronJob(object, m) {
 		return
 	}
 
 	ref := owner.NewRef(m.Namespace, object.Kind, m.Name)
 	var own annotation.Written
-	if annotation.AppliesTo(ref) {
+	if ref.HasOwnAnnotations() {
 		own = annotation.SensitivityIn(m.Annotations)
 	}
 

@@ -31,7 +31,7 @@ const (
 	warningRepeatInterval = 30 * time.Minute
 )
 
-// budgets exports the workloads' budgets and latency sensitivity as metrics. It lists metadata periodically,
+// budgets exports the workloads' budgets, latency sensitivity and teams as metrics. It lists metadata periodically,
 // because a watch would keep all workloads of the cluster in memory, and annotations rarely change.
 type budgets struct {
 	Options
@@ -55,6 +55,7 @@ func (b *budgets) Start(ctx context.Context) error {
 	defer b.Metrics.Budgets.Reset()
 	defer b.Metrics.NamespaceBudgets.Reset()
 	defer b.exportSensitivity(sensitiveObjects{})
+	defer b.exportTeams(nil)
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		if err := b.read(ctx); err != nil && ctx.Err() == nil {
 			b.Logger.WarnContext(ctx, "Failed to read throttle budgets; keeping the previous budgets", "err", err)
@@ -107,33 +108,40 @@ func (b *budgets) read(ctx context.Context) error {
 
 	namespaces := map[string]string{}
 	found := newSensitiveObjects()
+	owners := teams{}
 	err := b.forEachObject(ctx, "v1", "Namespace", func(m *metav1.ObjectMeta) {
 		namespaces[m.Name] = b.budgetOf(ctx, "v1", "Namespace", m, b.Budget)
 		b.addNamespaceSensitivity(ctx, found, m)
+		b.warnAboutMaxDelay(ctx, referenceTo("v1", "Namespace", m), m)
+		owners.add(referenceTo("v1", "Namespace", m), m, b.TeamLabel)
 	})
 	if err != nil {
 		return err
 	}
 
-	workloads, err := b.readWorkloads(ctx, namespaces, found)
+	workloads, err := b.readWorkloads(ctx, namespaces, found, owners)
 	if err != nil {
 		return err
 	}
 	b.setMetrics(namespaces, workloads)
 	b.exportSensitivity(found)
+	b.exportTeams(owners)
 
 	return nil
 }
 
 // readWorkloads returns the budgets of the workloads that need their own series. The argument
-// namespaces maps each namespace to its budget. It also adds the workloads to found.
-func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string, found sensitiveObjects) ([]workloadBudget, error) {
+// namespaces maps each namespace to its budget. It also adds the workloads to found and to owners.
+func (b *budgets) readWorkloads(ctx context.Context, namespaces map[string]string, found sensitiveObjects, owners teams) ([]workloadBudget, error) {
 	var all []workloadBudget
 	for kind, version := range budgetKinds() {
 		err := b.forEachObject(ctx, version, kind, func(m *metav1.ObjectMeta) {
 			inherited := cmp.Or(namespaces[m.Namespace], rulesDefaultBudget)
 			budget := b.budgetOf(ctx, version, kind, m, inherited)
-			b.addWorkloadSensitivity(ctx, found, referenceTo(version, kind, m), m, budget)
+			object := referenceTo(version, kind, m)
+			b.addWorkloadSensitivity(ctx, found, object, m, budget)
+			b.warnAboutMaxDelay(ctx, object, m)
+			owners.add(object, m, b.TeamLabel)
 
 			// An inherited budget also gets a series, because the metric lists all workloads without the
 			// default budget. Jobs are exempt, because there are too many.

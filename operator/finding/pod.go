@@ -22,6 +22,8 @@ type Pod struct {
 	Hash string
 	// Node is the pod's node. It is empty if the node was not looked up.
 	Node string
+	// Team is the team in the pod's own labels, and may be empty.
+	Team string
 	// Spec is set if the pod's resources are needed.
 	Spec *corev1.Pod
 }

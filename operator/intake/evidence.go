@@ -58,6 +58,7 @@ func (a *alert) addEvidence(s *event.Signal) error {
 	if a.isAboutService() { // The service has the harm, even if its parent has the limit.
 		harmed := all[a.Labels["workload"]]
 		e.AlertImpact = harmed.AlertImpact
+		e.MaxDelaySeconds = harmed.MaxDelaySeconds
 		e.DroppedDatagramsPerSecond = harmed.DroppedDatagramsPerSecond
 	}
 
@@ -73,6 +74,7 @@ func (a *alert) addEvidence(s *event.Signal) error {
 		RecommendedCPULimit: e.NeededCPULimitCores,
 		RecommendedIsStep:   e.RecommendedIsStep,
 		QueueSeconds:        e.QueueSeconds,
+		MaxDelaySeconds:     e.MaxDelaySeconds,
 	}
 	if e.NodeCPUs != nil {
 		s.CPU.NodeCPUs = new(uint64(*e.NodeCPUs))
@@ -179,6 +181,9 @@ func setValue(e *v1alpha1.WorkloadEvidence, name string, value float64) error {
 		return setThrottling(e, value, time.Hour)
 	case "throttled_5m":
 		return setThrottling(e, value, 5*time.Minute)
+	case "max_delay":
+		e.MaxDelaySeconds = *rounded
+		return checkRange(value, delay.MinThreshold.Seconds(), delay.MaxThreshold.Seconds())
 	case "queued":
 		e.QueueSeconds = rounded
 		return checkRange(value, 0, delay.SaturatedSeconds)

@@ -51,7 +51,13 @@ func (s selection) rareDelaysByHarm() string {
 
 // longQueues returns the replicas' queue times that are worth a finding.
 func (s selection) longQueues() string {
-	return fmt.Sprintf("(%s > %g)", s.metric("cpu_throttle_queue_seconds"), delay.HarmfulSeconds)
+	queues := s.metric("cpu_throttle_queue_seconds")
+	return fmt.Sprintf("(%s > %g or %[1]s > on (%[3]s) group_left () %s)", queues, delay.HarmfulSeconds, byPod, s.thresholds())
+}
+
+// thresholds returns the seconds by which the exporters judge the delays of their replicas.
+func (s selection) thresholds() string {
+	return "max by (" + byPod + ") (" + s.metric("max_delay_seconds") + ")"
 }
 
 func (s selection) saturatedReplicas() string { return "(" + s.metric("cpu_saturated") + " == 1)" }
@@ -63,7 +69,7 @@ func (s selection) queuedWork() query {
 	return query{
 		about:    "queue time",
 		optional: true,
-		expr:     "max by (" + byContainer + ", evidence) (" + queues + " or " + s.record("impact:max", `evidence="saturated"`) + ")",
+		expr:     "max by (" + byContainer + ", evidence) (" + queues + " or " + s.record("impact:max", `evidence=~"saturated|queued"`, `harm="none"`) + ")",
 		take: func(m *measurements, v *model.Sample) {
 			m.keepsQueuing = true
 			if v.Metric["evidence"] == "saturated" {
@@ -97,7 +103,8 @@ func (s selection) pastDelay() []query {
 	delays := s.alertDelays(func(record string) string {
 		return "max_over_time(" + record + "[3m] offset " + model.Duration(offset).String() + ")"
 	})
-	delays = "(" + delays + " unless on (" + byContainer + ") " + s.supersededStarts(offset) + ")"
+	outdated := s.supersededStarts(offset) + " or " + s.record("max_delay_raised:bool") + " @ end()"
+	delays = "(" + delays + " unless on (" + byContainer + ") (" + outdated + "))"
 
 	// Most stores can't return the time of a maximum, so the time is added to the milliseconds as a fraction.
 	const maxUnixSeconds = 1e10

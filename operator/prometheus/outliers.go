@@ -39,7 +39,13 @@ func (s selection) unharmedFleetQuery() query {
 // omitOutlier removes a measured delay that would count as harm. The candidate must be in an unharmed fleet.
 func (c *candidate) omitOutlier() {
 	r := c.Requests
-	if r != nil && mayCountAsHarm(delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, BelowThreshold: r.BelowThreshold}) {
+	if r == nil {
+		return
+	}
+
+	measured := delay.Evidence{SlowestSeconds: r.SlowestSeconds, ThrottledSeconds: r.SlowestThrottledSeconds, BelowThreshold: r.BelowThreshold}
+	measured.Threshold = delay.ReportedThreshold(c.MaxDelaySeconds)
+	if mayCountAsHarm(measured) {
 		if harm.IsStreamed(r) {
 			r.HiddenDelaySeconds = 0
 		}

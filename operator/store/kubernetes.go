@@ -46,9 +46,10 @@ const (
 // most 32 per replica) may exceed the limits.
 type Kubernetes struct {
 	storage
-	client client.Client
-	cache  atomic.Pointer[client.Reader] // the manager's cache of findings, which may be stale
-	nodes  *cache.LRUExpireCache         // maps a pod's UID to its node
+	client   client.Client
+	cache    atomic.Pointer[client.Reader] // the manager's cache of findings, which may be stale
+	nodes    *cache.LRUExpireCache         // maps a pod's UID to its node
+	podTeams *cache.LRUExpireCache         // maps a pod's UID to its team
 	// canListWorkloads is true once the operator has succeeded in listing WorkloadWhispers.
 	canListWorkloads atomic.Bool
 	templates        *podtemplate.Reader
@@ -61,9 +62,10 @@ type Kubernetes struct {
 // NewKubernetes returns a store. c must read from the API server, not from a cache, and its scheme
 // must include core/v1 and v1alpha1. Writes are aborted when ctx ends.
 func NewKubernetes(ctx context.Context, c client.Client, opts Options) *Kubernetes {
-	k := &Kubernetes{client: c, nodes: cache.NewLRUExpireCache(maxNodes), versions: cache.NewLRUExpireCache(1)}
+	k := &Kubernetes{client: c, nodes: cache.NewLRUExpireCache(maxNodes), podTeams: cache.NewLRUExpireCache(maxNodes), versions: cache.NewLRUExpireCache(1)}
 	k.storage = newStorage(k, opts)
 	k.templates = podtemplate.NewReader(c, k.opts.Logger)
+	k.templates.TeamLabel = opts.TeamLabel
 	k.templates.UseClock(cacheClock(k.opts.Now))
 	k.queue = newQueue(ctx, kubernetesWriters, k.write)
 	return k
@@ -110,8 +112,10 @@ func (k *Kubernetes) lookUpPod(ctx context.Context, s event.Signal) (finding.Pod
 		Sought: true,
 		Exists: true,
 		Hash:   o.GetAnnotations()[owner.ConfigHash],
+		Team:   o.GetLabels()[k.opts.TeamLabel],
 		Spec:   fullPod,
 	}
+	k.rememberTeam(found)
 
 	if s.OnlyNode != "" { // The sender may report only on one node, which the caller checks.
 		found.Node, err = k.nodeOf(ctx, found, key)
@@ -283,8 +287,10 @@ func managedLabels(obj client.Object) map[string]string {
 	if _, aboutWorkload := obj.(*v1alpha1.WorkloadWhisper); !aboutWorkload {
 		labels[finding.LabelSignal] = obj.GetLabels()[finding.LabelSignal]
 	}
-	if unverified, ok := obj.GetLabels()[finding.LabelUnverified]; ok {
-		labels[finding.LabelUnverified] = unverified
+	for _, key := range []string{finding.LabelUnverified, owner.TeamLabel} {
+		if value, ok := obj.GetLabels()[key]; ok {
+			labels[key] = value
+		}
 	}
 	if ref := finding.ContainerIn(obj).Workload; ref.Name != "" && ref.IndexValue() != "" {
 		labels[owner.IndexLabel] = ref.IndexValue()

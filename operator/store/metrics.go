@@ -40,6 +40,8 @@ type Metrics struct {
 	// These two have a series for each container that an annotation lists. The two gauges above can't have the
 	// label "container", because Prometheus often adds that label to all series of a target.
 	SensitiveWorkloadContainers, SensitiveNamespaceContainers *prometheus.GaugeVec
+	// WorkloadTeams and NamespaceTeams have the objects with a team's label.
+	WorkloadTeams, NamespaceTeams *prometheus.GaugeVec
 }
 
 // NewMetrics registers the metrics.
@@ -102,6 +104,14 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Name: metricPrefix + "namespace_container_latency_sensitive",
 			Help: "Like namespace_latency_sensitive, but 1 for each listed container.",
 		}, []string{"namespace", "container"}),
+		WorkloadTeams: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "workload_team",
+			Help: "1 for each workload whose object has the label that --team-label names. Only the replica that holds the lease exposes it.",
+		}, []string{"namespace", "workload", "workload_kind", "team"}),
+		NamespaceTeams: factory.NewGaugeVec(prometheus.GaugeOpts{
+			Name: metricPrefix + "namespace_team",
+			Help: "Like workload_team, but for namespaces.",
+		}, []string{"namespace", "team"}),
 	}
 
 	r.MustRegister(m.Active)

@@ -35,7 +35,7 @@ func (k *Kubernetes) mergeRepeats(ctx context.Context, id finding.Key, signals [
 	}
 
 	next = finding.MergeWhisper(old, old.Name, finding.Pod{UID: old.Spec.PodUID}, signals, now)
-	if verdict.HasNews(old, next) || !haveSameActions(old, next) {
+	if verdict.HasNews(old, next) || !haveSameActions(old, next) || !k.keepsTeam(ctx, next) {
 		return nil, nil
 	}
 

@@ -82,12 +82,13 @@ type storage struct {
 	// concurrent access.
 	exclusive *sync.Mutex
 	// reconciling is held while a workload's finding is read and written.
-	reconciling keymutex.KeyMutex
-	budgetIsOff func(ctx context.Context, namespace, kind, name string) bool         // may be nil
-	isSensitive func(ctx context.Context, workload owner.Ref, container string) bool // may be nil
-	readRecords atomic.Pointer[verdict.RecordReader]
-	quotaUse    *quotaUseQueries
-	early       earlyEvidence
+	reconciling   keymutex.KeyMutex
+	budgetIsOff   func(ctx context.Context, namespace, kind, name string) bool         // may be nil
+	isSensitive   func(ctx context.Context, workload owner.Ref, container string) bool // may be nil
+	inheritedTeam func(ctx context.Context, workload owner.Ref) string                 // may be nil
+	readRecords   atomic.Pointer[verdict.RecordReader]
+	quotaUse      *quotaUseQueries
+	early         earlyEvidence
 }
 
 // lockBackend locks the store if its backend does not support concurrent access.
@@ -270,6 +271,7 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 	}
 	if p.Exists {
 		s.backend.checkAdvice(ctx, next, p.Spec)
+		s.labelWithTeam(ctx, next, p.Team)
 	}
 
 	return old, next, s.writeIfChanged(ctx, current, next, signals[0])

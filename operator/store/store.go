@@ -29,6 +29,8 @@ type Options struct {
 	Limits Limits
 	// HostNamespace is the namespace of objects about cgroups outside of pods.
 	HostNamespace string
+	// TeamLabel is the key of the pods' label that has their team.
+	TeamLabel string
 	// MemoryFloorBytes is the minimum memory to recommend for a workload's container.
 	MemoryFloorBytes float64
 	// Polled is true if the operator queries Prometheus for workload metrics. Alerts then do not

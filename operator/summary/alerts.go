@@ -24,13 +24,14 @@ func (s *Summary) describeMissingAlert(ofLimit *v1alpha1.Impact) MissingAlert {
 	isQueued := harm.TypeOf(ofLimit) == v1alpha1.ImpactQueuedWork
 	isRare := harm.HasRareRequests(ofLimit)
 	hasNoDelay := harm.TypeOf(ofLimit) == v1alpha1.ImpactNoMeasuredHarm && ofLimit.DelaySeconds == 0
-	isShort := isRare && ofLimit.RareRequestDelaySeconds <= delay.HarmfulSeconds
+	isShort := isRare && ofLimit.RareRequestDelaySeconds <= harm.ThresholdOf(ofLimit).Seconds()
+	isShortQueue := isQueued && !harm.IsSaturated(ofLimit) && harm.ThresholdOf(ofLimit).Excuses(ofLimit.QueueSeconds)
 	mayAnnotate := s.CgroupPath == "" && !s.Unverified
 
 	switch {
 	case harm.IsHarm(s.Impact):
 		return MissingAlert{}
-	case isShort, (isQueued || isRare) && s.isLatencySensitive():
+	case isShort, isShortQueue, (isQueued || isRare) && s.isLatencySensitive():
 		return MissingAlert{Text: "That is too little or too brief for an alert."}
 	case (isQueued || isRare) && mayAnnotate:
 		return s.offerAnnotation()
@@ -59,7 +60,7 @@ func (s *Summary) offerAnnotation() MissingAlert {
 	}
 
 	text := "If somebody waits for this, get an alert with:"
-	if !annotation.AppliesTo(workload) {
+	if !workload.HasOwnAnnotations() {
 		text = "If somebody waits for this, get alerts for all such containers in its namespace with:"
 	}
 	return MissingAlert{Text: text, Command: s.Sensitivity.CommandToAdd(workload, container)}
@@ -73,7 +74,7 @@ func (s *Summary) OfferNarrowing() (text, command string) {
 
 	text = `The annotation "true" covers every container. If nobody waits for ` + s.Container + ", "
 	workload := owner.NewRef(s.Namespace, s.Kind, s.Name)
-	if !annotation.AppliesTo(workload) { // A command would also change the namespace's other workloads.
+	if !workload.HasOwnAnnotations() { // A command would also change the namespace's other workloads.
 		return text + "list the other containers of the namespace in its annotation " + annotation.Annotation + ".", ""
 	}
 	return text + "list only the others:", s.Sensitivity.CommandToExclude(workload, s.Container)

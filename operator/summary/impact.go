@@ -3,6 +3,7 @@ package summary
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"k8s.io/utils/ptr"
 
@@ -105,7 +106,7 @@ func (s *Summary) describeImpact(ofLimit *v1alpha1.Impact) string {
 	case deniesHarm && s.offersLimit(): // The headline has the first half of the sentence.
 		return "Not every delay is visible."
 	}
-	return Sentence(text)
+	return strings.TrimSpace(Sentence(text) + " " + Sentence(harm.DescribeThreshold(ofLimit, s.isLatencySensitive())))
 }
 
 // slowsOnlyStart reports whether a slower start is the container's worst impact.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
@@ -128,6 +129,22 @@ type Summary struct {
 
 // Ref returns the workload's name for kubectl, such as deployment/web.
 func (s *Summary) Ref() string { return owner.NewRef(s.Namespace, s.Kind, s.Name).String() }
+
+// TeamLabel returns the label with the workload's team, or no label. The workload's finding knows all pods, so it comes first.
+func (s *Summary) TeamLabel() labels.Set {
+	var team string
+	if s.Workload != nil {
+		team = s.Workload.Labels[owner.TeamLabel]
+	}
+	for _, k := range s.PodFindings {
+		team = cmp.Or(team, k.Labels[owner.TeamLabel])
+	}
+
+	if team == "" {
+		return nil
+	}
+	return labels.Set{owner.TeamLabel: team}
+}
 
 // ContainerName returns the container's name as users see it.
 func (s *Summary) ContainerName() string {

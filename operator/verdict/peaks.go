@@ -39,7 +39,24 @@ func (in Input) recallPeaks(observed []v1alpha1.Observation) (peaks []v1alpha1.R
 		}
 	}
 
+	threshold := latestThreshold(observed)
+	for i := range peaks {
+		peaks[i].Impact = harm.UnderThreshold(peaks[i].Impact, threshold)
+	}
+
 	return harm.RecentPeaks(in.addCanaries(peaks), in.Now)
+}
+
+// latestThreshold returns the seconds by which the exporters last judged delays, or 0 if no verified source has them.
+func latestThreshold(observed []v1alpha1.Observation) (seconds float64) {
+	var latest time.Time
+	for _, o := range observed {
+		if o.Evidence.MaxDelaySeconds > 0 && !o.Unverified && o.ObservedAt.After(latest) {
+			seconds = o.Evidence.MaxDelaySeconds
+			latest = o.ObservedAt.Time
+		}
+	}
+	return seconds
 }
 
 // addCanaries adds the harm to pods with more than the lowest limit. A worse replica may hide that harm now, but

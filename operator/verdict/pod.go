@@ -95,6 +95,7 @@ func measurementsOf(w *v1alpha1.KernelWhisper) v1alpha1.WorkloadEvidence {
 	e.RareRequestDelaySeconds = from.RareRequestDelaySeconds
 	e.RareDelayIsHarmless = from.RareDelayIsHarmless
 	e.LatencySensitive = from.LatencySensitive
+	e.MaxDelaySeconds = from.MaxDelaySeconds
 	e.DroppedDatagramsPerSecond = from.DroppedDatagramsPerSecond
 	e.ReplicaSeverity = harm.ThrottlingOfPod(w.Spec).Severity()
 	if from.Requests != nil { // The bound says nothing about a container that serves no requests.

@@ -20,6 +20,8 @@ const maxListWidth = 120
 
 // List is the result of listing the findings.
 type List struct {
+	// Selector is the label selector of the findings, and may be empty.
+	Selector  string
 	Workloads []*source.Workload
 	// Where is " in namespace NAME", or "" for all namespaces.
 	Where string
@@ -108,7 +110,7 @@ func formatAge(since *time.Time) string {
 // conclusion says how many workloads have a problem, which command to run next, and what the list may omit.
 func (p Printer) conclusion(l List) string {
 	slowed, other, first := countProblems(l.Workloads)
-	text := p.paragraph(describeCounts(slowed, other, l.Where)+describeHarmed(l.Workloads), l.Coverage)
+	text := p.paragraph(describeCounts(slowed, other, prefixUnlessEmpty(" with ", l.Selector)+l.Where)+describeHarmed(l.Workloads), l.Coverage)
 	if first != nil {
 		text += "For the reason and the fix, run: " + p.Selection.Command("show", first) + "\n"
 	}

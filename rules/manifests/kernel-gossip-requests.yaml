@@ -139,11 +139,9 @@ spec:
         )
       record: container:kernel_gossip_server_resized:info
     - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.05
-          and
-        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"}) > 0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="throttled"})
           and on (cluster, namespace, workload, workload_kind, container)
-        (container:kernel_gossip_server:info and on (cluster, instance, namespace, pod, container) container:kernel_gossip_is_server:bool)
+        kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
           unless on (cluster, namespace, workload, workload_kind, container)
         container:kernel_gossip_server_resized:info
       record: workload:kernel_gossip_requests_harmful_delay_seconds:mean5m
@@ -192,10 +190,19 @@ spec:
             # or it is the only replica, or the mean of all replicas is harmful.
             sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
               unless
-            sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0)
-              <= 0.05 * (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1)
+            (
+              sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0) / (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1) <= 0.05
+                unless
+              sum by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0) / (count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}) > 1) > min by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+            )
           )
         ))
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+        )
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
   - interval: 1m
     name: kernel-gossip-requests-rest
@@ -246,16 +253,36 @@ spec:
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
           label_replace(
-            last_over_time(kernel_gossip_requests_rare_delay_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+            last_over_time(kernel_gossip_requests_rare_delay_seconds{exported_container="",exported_pod=""}[2m])
               unless on (cluster, instance, namespace, pod, container)
             last_over_time(kernel_gossip_requests_rare_delay_harmless{exported_container="",exported_pod=""}[2m])
               unless on (cluster, instance, namespace, pod, container)
-            (last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05 or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1)
+            ((
+              (
+                last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+                  or
+                last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > on (cluster, instance, namespace, pod, container) group_left ()
+                max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+              )
+                unless
+              last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) <= on (cluster, instance, namespace, pod, container) group_left ()
+              max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+            ) or last_over_time(kernel_gossip_cpu_saturated{exported_container="",exported_pod=""}[2m]) == 1)
           , "evidence", "sensitive_rare_requests", "", "")
             * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
             topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
             or on (cluster, namespace, workload, workload_kind, container)
-          label_replace(last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05, "evidence", "sensitive_queued", "", "")
+          label_replace((
+            (
+              last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > 0.05
+                or
+              last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) > on (cluster, instance, namespace, pod, container) group_left ()
+              max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+            )
+              unless
+            last_over_time(kernel_gossip_cpu_throttle_queue_seconds{exported_container="",exported_pod=""}[2m]) <= on (cluster, instance, namespace, pod, container) group_left ()
+            max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+          ), "evidence", "sensitive_queued", "", "")
             * on (cluster, namespace, pod, container) group_left (workload, workload_kind)
             topk by (cluster, namespace, pod, container) (1, container:kernel_gossip_latency_sensitive:info or group without (container) (container:kernel_gossip_latency_sensitive:info))
             or on (cluster, namespace, workload, workload_kind, container)
@@ -279,11 +306,23 @@ spec:
           )
         )
           * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info) > 0.03
-          unless on (cluster, instance, namespace, pod, container)
-        container:kernel_gossip_cpu_throttle_delay_lower_bound_seconds:median5m
-          * on (cluster, instance, namespace, pod, container) group_left (workload, workload_kind)
-        container:kernel_gossip_server:info
-          <= on (cluster, namespace, workload, workload_kind, container) group_left ()
-        0.25 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_requests_slowest_seconds:mean5m{spent="all"})
+        (container:kernel_gossip_server:info unless on (cluster, instance, namespace, pod, container) container:kernel_gossip_server_resized:info) > 0
+          and on (cluster, instance, namespace, pod, container)
+        kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
       record: container:kernel_gossip_work_harmful_delay_seconds:median5m
+    - expr: |
+        min by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+          and on (cluster, namespace, workload, workload_kind, container)
+        (kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0 or workload:kernel_gossip_sensitive_harm:max)
+      record: workload:kernel_gossip_max_delay_exceeded_seconds:min
+    - expr: |
+        group by (cluster, namespace, workload, workload_kind, container) (
+          min by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""}) > max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_max_delay_exceeded_seconds:min[1d]))
+            or
+          (workload:kernel_gossip_max_delay_raised:bool unless on (cluster, namespace, workload, workload_kind, container) kernel_gossip_max_delay_seconds{workload_kind!="",exported_container="",exported_pod=""})
+            and on (cluster, namespace, workload, workload_kind, container)
+          last_over_time(workload:kernel_gossip_max_delay_exceeded_seconds:min[1d])
+        )
+          unless on (cluster, namespace, workload, workload_kind, container)
+        kernel_gossip_requests_harmful_delay_seconds{workload_kind!="",exported_container="",exported_pod=""} > 0
+      record: workload:kernel_gossip_max_delay_raised:bool

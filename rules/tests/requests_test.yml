@@ -191,6 +191,9 @@ tests:
       - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="brief-1",container="app"}', values: 1x60}
       - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="patient-1",container="app"}', values: 1x60}
       - {series: 'kernel_gossip_requests_is_server{cluster="a",instance="node-1",namespace="shop",pod="rare-1",container="app"}', values: 0x60}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{cluster="a",instance="node-1",namespace="shop",pod="slow-1",container="app",workload="slow",workload_kind="Deployment"}', values: 9x60}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{cluster="a",instance="node-1",namespace="shop",pod="brief-1",container="app",workload="brief",workload_kind="Deployment"}', values: 0x60}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{cluster="a",instance="node-1",namespace="shop",pod="patient-1",container="app",workload="patient",workload_kind="Deployment"}', values: 0x60}
     promql_expr_test:
       - expr: count by (workload) (workload:kernel_gossip_requests_harmful_delay_seconds:mean5m)
         eval_time: 30m
@@ -325,6 +328,9 @@ tests:
       - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="gateway-1",container="app"}', values: 1x60}
       - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="slow-gateway-1",container="app"}', values: 1x60}
       - {series: 'kernel_gossip_requests_is_server{namespace="shop",pod="grpc-1",container="app"}', values: 1x60}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="gateway-1",container="app",workload="gateway",workload_kind="Deployment"}', values: 0x20}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="slow-gateway-1",container="app",workload="slow-gateway",workload_kind="Deployment"}', values: 0x20}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="grpc-1",container="app",workload="grpc",workload_kind="Deployment"}', values: 0.056x20}
     promql_expr_test:
       - expr: count by (workload) (container:kernel_gossip_work_harmful_delay_seconds:median5m)
         eval_time: 20m
@@ -352,8 +358,8 @@ tests:
           - {labels: '{pod="whole"}', value: 100}
           - {labels: '{pod="sampled"}', value: 100}
 
-  # The limit delays each request by 80 ms until minute 20. From minute 10, requests take 500 ms instead of 200 ms.
-  - name: harm ends at any rate if the delay becomes a small share
+  # The limit delays each request by 80 ms until minute 20. The exporters find that harmful until minute 15.
+  - name: the pooled delay ends with the exporters' verdict
     interval: 1m
     input_series:
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="rare-1",container="app",workload="rare",workload_kind="Deployment"}', values: 1x30}
@@ -366,6 +372,8 @@ tests:
       - {series: 'kernel_gossip_requests_slower_total{namespace="shop",pod="frequent-1",container="app",than="0"}', values: 0+600x30}
       - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="frequent-1",container="app",than="0",spent="all"}', values: 0+120x9 1200+300x20}
       - {series: 'kernel_gossip_requests_slower_seconds_total{namespace="shop",pod="frequent-1",container="app",than="0",spent="throttled"}', values: 0+48x19 960x10}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="rare-1",container="app",workload="rare",workload_kind="Deployment"}', values: 0.08x14 0x15}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="frequent-1",container="app",workload="frequent",workload_kind="Deployment"}', values: 0.08x14 0x15}
     promql_expr_test:
       - expr: count(workload:kernel_gossip_requests_harmful_delay_seconds:mean5m)
         eval_time: 10m

@@ -20,6 +20,16 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
+  # To read the annotation kernel-gossip.dev/max-delay for the throttled containers.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [get]
+  - apiGroups: [argoproj.io]
+    resources: [rollouts]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
   # To find the kubelet's address and the node's pod capacity.
   - apiGroups: [""]
     resources: [nodes]

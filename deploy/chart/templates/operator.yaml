@@ -15,6 +15,9 @@
 {{- if ne .Values.exporter.namespace.name "kernel-gossip-node" }}
 {{- $args = append $args (printf "--exporter.namespace=%s" .Values.exporter.namespace.name) }}
 {{- end }}
+{{- with .Values.teamLabel }}
+{{- $args = append $args (printf "--team-label=%s" .) }}
+{{- end }}
 {{- $prometheus := include "kernel-gossip.prometheus-url" . }}
 {{- $settings := "" }}
 {{- with $o.prometheus.cluster }}

@@ -17,7 +17,7 @@ const scrapeSeconds = 15
 
 func replay(t *testing.T, tape *recorded.Tape) (answers []answer) {
 	synctest.Test(t, func(t *testing.T) {
-		p := play(t, tape)
+		p, _ := play(t, tape)
 		warnings := readWarnings(p)
 
 		for _, w := range tape.Workloads {
@@ -29,8 +29,8 @@ func replay(t *testing.T, tape *recorded.Tape) (answers []answer) {
 	return answers
 }
 
-// play returns a Prometheus that has watched the whole tape.
-func play(t *testing.T, tape *recorded.Tape) *promtest.Prometheus {
+// play returns a Prometheus and an operator that have watched the whole tape.
+func play(t *testing.T, tape *recorded.Tape) (*promtest.Prometheus, *recorded.Replay) {
 	live := cmp.Or(tape.Live, &recorded.Live{})
 	r := recorded.StartReplay(t, tape)
 	collectors := promtest.NewCollectors(t, func() *sampler.Snapshot { return r.Snapshot }, time.Now)
@@ -50,7 +50,7 @@ func play(t *testing.T, tape *recorded.Tape) *promtest.Prometheus {
 			p.EvaluateRules(second)
 		}
 	}
-	return p
+	return p, r
 }
 
 func readWarnings(p *promtest.Prometheus) (all recorded.Warnings) {

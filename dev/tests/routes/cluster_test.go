@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"testing"
 	"time"
 
@@ -45,7 +46,9 @@ type cluster struct {
 	t          *testing.T
 	route      route
 	annotation string
+	team       string // the pod's label
 	now        time.Time
+	sent       []promtest.Alert // the alerts of the last minute
 	api        *apitest.Server
 	pod        *pod
 
@@ -110,6 +113,8 @@ func (c *cluster) deploy() {
 	for _, old := range apitest.Stored[*corev1.Pod](c.api, namespace) {
 		c.api.Remove(old)
 	}
+	labels = maps.Clone(labels)
+	labels[owner.TeamLabel] = c.team
 	c.api.Put(&corev1.Pod{Spec: spec, Status: corev1.PodStatus{Phase: corev1.PodRunning}, ObjectMeta: metav1.ObjectMeta{
 		Namespace: namespace, Name: c.pod.name, UID: types.UID(c.pod.name), Labels: labels, CreationTimestamp: metav1.NewTime(c.pod.created),
 		OwnerReferences: []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "ReplicaSet", Name: "web-abc", Controller: new(true)}},
@@ -137,6 +142,7 @@ func (c *cluster) run(l load, span time.Duration) {
 	for range span / step {
 		c.now = c.now.Add(step)
 		c.snapshot = &sampler.Snapshot{At: c.now, Since: start, Window: time.Minute, Containers: []sampler.Container{c.pod.sample(l, c.now)}}
+		c.snapshot.Containers[0].Team = c.team
 		c.recorder.Observe(c.snapshot)
 
 		if c.uses(events) || c.uses(records) {
@@ -168,6 +174,7 @@ func (c *cluster) runPrometheus() {
 	c.prometheus.Scrape(node, c.collectors, c.now)
 	c.prometheus.Scrape("operator", c.operator, c.now)
 	firing := c.prometheus.EvaluateRules(c.now)
+	c.sent = firing
 
 	if c.uses(polls) {
 		c.operator.Poll()

@@ -78,6 +78,8 @@ func (p *pod) sample(l load, now time.Time) sampler.Container {
 		WhatIf: p.predict(now),
 	}
 
+	c.Threshold = delay.ReportedThreshold(l.maxDelay.Seconds())
+	c.HasThreshold = p.limit == lowLimit
 	if !p.resizedAt.IsZero() {
 		c.LostDatagramsPerSecond = &l.lostPerSecond
 	}
@@ -113,7 +115,9 @@ func (p *pod) serve(c *sampler.Container, throttled time.Duration) {
 		window.Add(c.Served)
 	}
 	c.Latency = &sampler.Latency{Requests: *window.Requests()}
-	_, c.RequestsHarmed = c.Latency.Evidence().Harm(false)
+	evidence := c.Latency.Evidence()
+	evidence.Threshold = c.Threshold
+	_, c.RequestsHarmed = evidence.Harm(false)
 }
 
 // predict returns the what-if model's result, which assesses a resize after a minute.

@@ -45,6 +45,8 @@ type load struct {
 	skipsRequests bool
 	// lostPerSecond is the rate of dropped datagrams, whatever their cause.
 	lostPerSecond float64
+	// maxDelay is the annotation, or 0.
+	maxDelay time.Duration
 	// judge sets the sampler's verdicts. It may be nil.
 	judge func(*sampler.Container)
 	// restartsEvery is the time between restarts after a failed probe, or 0.
@@ -67,6 +69,11 @@ func queuesWork(c *sampler.Container) {
 	c.QueueSeconds = new(2.0)
 	c.RawQueueSeconds = c.QueueSeconds
 	c.Saturated = new(false)
+}
+
+func queuesBriefly(c *sampler.Container) {
+	queuesWork(c)
+	*c.QueueSeconds = 0.03
 }
 
 func isSaturated(c *sampler.Container) {
@@ -162,6 +169,28 @@ func kindsOfHarm() map[string]kindOfHarm {
 			},
 		},
 	}
+
+	all["a tolerated delay"] = kindOfHarm{
+		before: load{requestDelay: new(400 * time.Millisecond), maxDelay: time.Second},
+		after:  load{requestDelay: new(time.Duration(0))},
+		want:   answer{"latency +400ms, tolerated", "The latency that the CPU limit adds went from 400 ms to 0 ms."},
+		gaps:   map[route]gap{alerts: noAlert},
+	}
+	all["a delay above a low threshold"] = kindOfHarm{
+		before: load{requestDelay: new(30 * time.Millisecond), maxDelay: 20 * time.Millisecond},
+		after:  load{requestDelay: new(time.Duration(0))},
+		want:   answer{"latency +30ms", "The latency that the CPU limit adds went from 30 ms to 0 ms."},
+	}
+	all["awaited work within its threshold"] = kindOfHarm{
+		annotation: "app",
+		before:     load{judge: queuesWork, maxDelay: 3 * time.Second},
+		want:       all["queued work"].want,
+		gaps:       map[route]gap{alerts: noAlert},
+	}
+	all["awaited work above a low threshold"] = kindOfHarm{
+		before: load{judge: queuesBriefly, maxDelay: 20 * time.Millisecond},
+		want:   answer{"queued ~30ms", "The queue time, including any background work, went from about 30 ms to 0 ms."},
+	}.coveredBy("app")
 
 	all["awaited rare requests"] = all["rare requests"].coveredBy("app")
 	all["awaited queued work"] = all["queued work"].coveredBy("app,logs")

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -20,7 +21,8 @@ func testRights(t *testing.T, e *env) {
 	require.NoError(t, err)
 	assert.Empty(t, refused)
 	for r, when := range documented {
-		if r.Program == "exporter" && (when == rights.Always || when == "token.required") {
+		needsOtherKind := slices.Contains([]string{"apps/statefulsets", "apps/daemonsets", "argoproj.io/rollouts"}, r.Resource)
+		if r.Program == "exporter" && !needsOtherKind && (when == rights.Always || when == "token.required") {
 			assert.Contains(t, used, r)
 		}
 	}

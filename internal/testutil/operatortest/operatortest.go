@@ -18,6 +18,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/annotation"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/operator/controller"
@@ -56,15 +57,16 @@ func Start(t *testing.T, api *apitest.Server, options Options) *Operator {
 	registry := prometheus.NewRegistry()
 	o := &Operator{Gatherer: registry, t: t, api: api, metrics: store.NewMetrics(registry)}
 
-	o.store = store.NewKubernetes(t.Context(), api, store.Options{Polled: options.Prometheus != nil, Metrics: o.metrics, Now: now, Logger: log})
+	o.store = store.NewKubernetes(t.Context(), api, store.Options{Polled: options.Prometheus != nil, TeamLabel: owner.TeamLabel, Metrics: o.metrics, Now: now, Logger: log})
 	o.store.UseCache(api)
 	if options.Records != nil {
 		o.store.UseRecords(options.Records)
 	}
 
-	o.annotations = &controller.BatchFilter{Next: o.store, API: api, Now: now, Logger: log}
+	o.annotations = &controller.BatchFilter{Next: o.store, API: api, TeamLabel: owner.TeamLabel, Now: now, Logger: log}
 	o.store.UseBudgets(o.annotations.IsOff)
 	o.store.UseLatencySensitivity(o.annotations.IsLatencySensitive)
+	o.store.UseTeams(o.annotations.TeamOf)
 
 	restarts := enrich.NewRestarts(o.annotations, nil, now, registry, log)
 	o.intake = intake.New(restarts, intake.Options{Workloads: o.store, Now: now, Logger: log}).Handler()

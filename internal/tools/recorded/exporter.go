@@ -18,6 +18,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // exporter has the real informer, sampler and rules for events. The reported usage is emulated.
@@ -36,9 +37,13 @@ func startExporter(t *testing.T, tape *Tape, log *slog.Logger) *exporter {
 	require.NoError(t, err)
 	go func() { assert.NoError(t, informer.Run(t.Context())) }()
 
+	thresholds := pods.NewThresholds(tape.Owners, log)
+	go func() { assert.NoError(t, thresholds.Run(t.Context())) }()
+
 	e.player = newPlayer(tape)
 	e.sampler = sampler.New(sampler.Config{
 		Tree: e.player, Tracer: e.player, Pods: informer, Emulation: reported.NewEmulation(), Needed: true, Log: log,
+		Thresholds: thresholds, TeamLabel: owner.TeamLabel,
 	})
 
 	rules := whisper.DefaultConfig()

@@ -8,6 +8,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
 // Replay plays a tape through the exporter, which sends its events to the operator.
@@ -34,6 +35,12 @@ func StartReplay(t *testing.T, tape *Tape) *Replay {
 	o := startOperator(t, tape.Owners)
 
 	return &Replay{Operator: o.Operator, exporter: startExporter(t, tape, log), operator: o, began: tape.Began, clock: tape.Clock, pods: tape.Pods}
+}
+
+// List returns the rows of the plugin's list.
+func (r *Replay) List() []*summary.Summary {
+	r.operator.reconcile(func(string) bool { return true })
+	return r.operator.list()
 }
 
 // Next plays the next sample. It returns false at the end of the tape.

@@ -39,8 +39,7 @@ func replay(t *testing.T, tape *Tape) (answers []*answer) {
 			}
 		}
 
-		r.operator.reconcile(func(string) bool { return true })
-		noteRows(answers, r.operator.list())
+		noteRows(answers, r.List())
 	})
 	return answers
 }

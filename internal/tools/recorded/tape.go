@@ -3,6 +3,7 @@
 package recorded
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -12,10 +13,12 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/bpf/trace"
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 const (
@@ -102,6 +105,29 @@ type Owners struct {
 	StatefulSets []appsv1.StatefulSet
 	CronJobs     []batchv1.CronJob
 	Jobs         []batchv1.Job
+}
+
+// Annotations implements pods.AnnotationReader. A tape has no namespaces.
+func (o Owners) Annotations(_ context.Context, of owner.Ref) (map[string]string, error) {
+	if m := o.Find(of); m != nil {
+		return m.Annotations, nil
+	}
+	return map[string]string{}, nil
+}
+
+// Find returns the metadata of a Deployment or a StatefulSet, or nil.
+func (o Owners) Find(ref owner.Ref) *metav1.ObjectMeta {
+	for i, d := range o.Deployments {
+		if owner.NewRef(d.Namespace, "Deployment", d.Name) == ref {
+			return &o.Deployments[i].ObjectMeta
+		}
+	}
+	for i, s := range o.StatefulSets {
+		if owner.NewRef(s.Namespace, "StatefulSet", s.Name) == ref {
+			return &o.StatefulSets[i].ObjectMeta
+		}
+	}
+	return nil
 }
 
 // ByLimit is the value of Workload.HarmedBy if the CPU limit is the cause.

@@ -350,6 +350,8 @@ type Evidence struct {
 	RareDelayIsHarmless bool `json:"rareDelayIsHarmless,omitempty"`
 	// LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive applies to the workload.
 	LatencySensitive bool `json:"latencySensitive,omitempty"`
+	// MaxDelaySeconds is the threshold by which the exporter judged the delays.
+	MaxDelaySeconds Seconds `json:"maxDelaySeconds,omitempty"`
 	// ThrottlingExplained is true if measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`

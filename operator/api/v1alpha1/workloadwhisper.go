@@ -93,6 +93,8 @@ type WorkloadEvidence struct {
 	RareDelayIsHarmless bool `json:"rareDelayIsHarmless,omitempty"`
 	// LatencySensitive is true if the annotation kernel-gossip.dev/latency-sensitive applies to the workload.
 	LatencySensitive bool `json:"latencySensitive,omitempty"`
+	// MaxDelaySeconds is the threshold by which the exporter judged the delays.
+	MaxDelaySeconds Seconds `json:"maxDelaySeconds,omitempty"`
 	// AlertImpact is the harm according to the alerting rules.
 	AlertImpact *Impact `json:"alertImpact,omitempty"`
 	// PastImpact is the worst harm of the last day at the current limit or a higher limit, according to the alerting rules.

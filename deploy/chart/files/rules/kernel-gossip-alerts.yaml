@@ -12,6 +12,35 @@ spec:
     name: kernel-gossip-harm
     rules:
     - expr: |
+        group by (cluster, namespace, workload, workload_kind, team) (topk by (cluster, namespace, workload, workload_kind) (1,
+          sum by (cluster, namespace, workload, workload_kind, team) (
+            group by (cluster, namespace, workload, workload_kind, team) (
+              label_replace(last_over_time(kernel_gossip_container_info{pod_team!="",workload_kind!="",exported_container="",exported_pod=""}[5m]), "team", "$1", "pod_team", "(.+)")
+                or on (cluster, namespace, workload, workload_kind)
+              # A workload without pods keeps its team while it has an alert or a recommended limit.
+              (workload:kernel_gossip_team:info unless on (cluster, namespace, workload, workload_kind) last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+                and on (cluster, namespace, workload, workload_kind)
+              (ALERTS{alertname=~"KernelGossip.+"} or workload:kernel_gossip_cpu_limit_enough_cores:max7d)
+                or on (cluster, namespace, workload, workload_kind)
+              kernel_gossip_operator_workload_team
+                or on (cluster, namespace, workload, workload_kind)
+              last_over_time(kernel_gossip_operator_workload_team[15m])
+                or on (cluster, namespace, workload, workload_kind)
+              group by (cluster, namespace, workload, workload_kind) (last_over_time(kernel_gossip_container_info{workload_kind!="",exported_container="",exported_pod=""}[5m]))
+                * on (cluster, namespace) group_left (team)
+              topk by (cluster, namespace) (1,
+                kernel_gossip_operator_namespace_team or on (cluster, namespace) last_over_time(kernel_gossip_operator_namespace_team[15m])
+              )
+                or on (cluster, namespace, workload, workload_kind)
+              last_over_time(kernel_gossip_container_info{team!="",workload_kind!="",exported_container="",exported_pod=""}[5m])
+            )
+              or
+            # The previous team wins a tie.
+            label_replace(0.5 * group by (cluster, namespace, workload, workload_kind, team) (workload:kernel_gossip_team:info), "previous", "true", "", "")
+          ) >= 1
+        ))
+      record: workload:kernel_gossip_team:info
+    - expr: |
         max by (cluster, namespace, pod, container, evidence) (
           label_replace(
             (
@@ -125,7 +154,12 @@ spec:
               (
                 rate(kernel_gossip_requests_slower_seconds_total{than="0",spent="throttled",exported_container="",exported_pod=""}[3m]) > 0
                   or
-                max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+                (
+                  max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > 0.03
+                    or
+                  max_over_time(kernel_gossip_cpu_throttle_delay_lower_bound_seconds{exported_container="",exported_pod=""}[3m]) > on (cluster, instance, namespace, pod, container) group_left ()
+                  0.6 * max by (cluster, instance, namespace, pod, container) (kernel_gossip_max_delay_seconds{exported_container="",exported_pod=""})
+                )
               )
                 or
               # If the tracing of a running server has just resumed, its counters have no rate yet.
@@ -138,6 +172,12 @@ spec:
               unless on (cluster, namespace, pod, container)
             last_over_time(container:kernel_gossip_cpu_throttle_budget_off:info[3m])
           )
+        )
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max or last_over_time(workload:kernel_gossip_sensitive_harm:max[100s]) or workload:kernel_gossip_harmful_delay_seconds:max5m)
         )
       record: workload:kernel_gossip_harm:max
     - alert: KernelGossipCPULimitHarmful
@@ -184,11 +224,12 @@ spec:
             {{- if and $hasPodLimit (eq .Labels.container $name) (eq .Labels.evidence "limited_by_pod") }}{{ $limited = "" }}{{ end }}
           {{- end -}}
           {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
-          {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
+          {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}{{ $maxDelay := 0.0 }}
           {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}{{ $hiddenThrottled := 0.0 }}{{ $hiddenReported := 0.0 }}
           {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq .Labels.container $name $limited }}
               {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
+              {{- if eq $e "max_delay" }}{{ $maxDelay = .Value }}{{ end }}
               {{- if eq $e "queued" }}{{ $queued = .Value }}{{ end }}
               {{- if eq $e "datagrams_dropped" }}{{ $dropped = .Value }}{{ end }}
               {{- if eq $e "restarted" }}{{ $restarted = true }}{{ end }}
@@ -227,7 +268,9 @@ spec:
             {{- end }}
             {{- if $restarted }} was restarted after a failed probe{{ end }}
             {{- if not $isHarmed }} was throttled{{ with $throttled }} in {{ . | printf "%.2g" | humanizePercentage }} of CPU periods during the last 1h{{ end }}{{ end -}}
-            . The cause was {{ if $isHarmed }}throttling by {{ end }}{{ if eq $limited $name }}its{{ else if $limited }}{{ $limited | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}'s{{ else }}the pod's{{ end }} CPU limit
+            .{{ if and $delay $maxDelay (ne $delayEvidence "sensitive_saturated") }} The threshold is {{ $maxDelay | humanizeDuration }}
+              {{- if eq $delayEvidence "work_delayed" }}, or less for a lower bound{{ end }}.
+            {{- end }} The cause was {{ if $isHarmed }}throttling by {{ end }}{{ if eq $limited $name }}its{{ else if $limited }}{{ $limited | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}'s{{ else }}the pod's{{ end }} CPU limit
             {{- if $wasRaised }}, which has been raised from {{ $lowestLimit | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m to {{ $limit | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
             {{- else }}{{ with or $limit $lowestLimit }} of {{ . | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m{{ end }}
             {{- end }}
@@ -272,7 +315,7 @@ spec:
           end }} was harmed by its CPU limit.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          sum without (evidence) (
+          (sum without (evidence, team) (
             # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])
               and count_over_time(last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])[30m:1m]) < 30
@@ -280,11 +323,13 @@ spec:
               or
             0 * last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m]) + count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h])) >= 15 # minutes to begin
             or
-          sum without (evidence) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])) >= 5 # minutes to continue
+          sum without (evidence, team) (count_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[1h]) and last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
-          ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
+          ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"})
+            unless on (cluster, namespace, workload, workload_kind, container)
+          workload:kernel_gossip_max_delay_raised:bool
             or
-          sum without (evidence) (
+          sum without (evidence, team) (
             # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])[30m:1m]) < 30
@@ -292,11 +337,17 @@ spec:
               or
             0 * last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[1h])) >= 15 # minutes to begin
             or
-          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])) >= 5 # minutes to continue
+          sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="datagrams_dropped"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
           ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
             or
           last_over_time(container:kernel_gossip_harm:max{evidence="restarted"}[2m])
+        )
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+"}[30m]) or last_over_time(container:kernel_gossip_harm:max{evidence=~"datagrams_dropped|restarted"}[30m]))
         )
       labels:
         severity: warning
@@ -344,11 +395,12 @@ spec:
             {{- if and $hasPodLimit (eq .Labels.container $name) (eq .Labels.evidence "limited_by_pod") }}{{ $limited = "" }}{{ end }}
           {{- end -}}
           {{- if (eq $.Labels.workload_kind "Cgroup") }}{{ range $values }}{{ if ne .Labels.container $name }}{{ $limited = .Labels.container }}{{ end }}{{ end }}{{ end }}
-          {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}
+          {{- $delay := 0.0 }}{{ $delayEvidence := "" }}{{ $queued := 0.0 }}{{ $dropped := 0.0 }}{{ $restarted := false }}{{ $throttled := 0.0 }}{{ $maxDelay := 0.0 }}
           {{- $limit := 0.0 }}{{ $lowestLimit := 0.0 }}{{ $recommended := 0.0 }}{{ $isStep := false }}{{ $hiddenThrottled := 0.0 }}{{ $hiddenReported := 0.0 }}
           {{- range $values }}{{ $e := .Labels.evidence }}
             {{- if eq .Labels.container $name $limited }}
               {{- if and (match "_delayed|^sensitive_" $e) (gt .Value $delay) }}{{ $delay = .Value }}{{ $delayEvidence = $e }}{{ end }}
+              {{- if eq $e "max_delay" }}{{ $maxDelay = .Value }}{{ end }}
               {{- if eq $e "queued" }}{{ $queued = .Value }}{{ end }}
               {{- if eq $e "datagrams_dropped" }}{{ $dropped = .Value }}{{ end }}
               {{- if eq $e "restarted" }}{{ $restarted = true }}{{ end }}
@@ -387,7 +439,9 @@ spec:
             {{- end }}
             {{- if $restarted }} was restarted after a failed probe{{ end }}
             {{- if not $isHarmed }} was throttled{{ with $throttled }} in {{ . | printf "%.2g" | humanizePercentage }} of CPU periods during the last 1h{{ end }}{{ end -}}
-            . The cause was {{ if $isHarmed }}throttling by {{ end }}{{ if eq $limited $name }}its{{ else if $limited }}{{ $limited | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}'s{{ else }}the pod's{{ end }} CPU limit
+            .{{ if and $delay $maxDelay (ne $delayEvidence "sensitive_saturated") }} The threshold is {{ $maxDelay | humanizeDuration }}
+              {{- if eq $delayEvidence "work_delayed" }}, or less for a lower bound{{ end }}.
+            {{- end }} The cause was {{ if $isHarmed }}throttling by {{ end }}{{ if eq $limited $name }}its{{ else if $limited }}{{ $limited | reReplaceAll "^.*[/-]([0-9a-f]{12})[0-9a-f]{52}([.]scope)?$" "Container $1" | reReplaceAll "^.*/(.)" "$1" }}'s{{ else }}the pod's{{ end }} CPU limit
             {{- if $wasRaised }}, which has been raised from {{ $lowestLimit | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m to {{ $limit | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m
             {{- else }}{{ with or $limit $lowestLimit }} of {{ . | printf "%.3f" | reReplaceAll "^0[.]0*|[.]" "" }}m{{ end }}
             {{- end }}
@@ -432,6 +486,12 @@ spec:
           end }} has a CPU limit that is too low.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
+        )
           unless on (cluster, namespace, workload, workload_kind)
         ALERTS{alertname="KernelGossipCPULimitHarmful",alertstate="firing"}
       for: 1h
@@ -443,7 +503,7 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}&viewPanel=16
-        description: '{{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])"
+        description: '{{ range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
           | query | sortByLabel "evidence" | sortByLabel "container" }} {{- if eq
           .Labels.evidence "starved" }}{{ if (eq $.Labels.workload_kind "Cgroup")
@@ -468,7 +528,7 @@ spec:
           end }} waited for a CPU.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          sum without (evidence) (
+          sum without (evidence, team) (
             # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])[30m:1m]) < 30
@@ -476,9 +536,15 @@ spec:
               or
             0 * last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h])) >= 15 # minutes to begin
             or
-          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])) >= 5 # minutes to continue
+          sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="starved"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="starved"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
           ALERTS{alertname="KernelGossipWaitingForCPU",alertstate="firing"}
+        )
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_harm:max{evidence=~"starved"}[30m]))
         )
       labels:
         severity: warning
@@ -488,7 +554,7 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}&viewPanel=17
-        description: '{{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])"
+        description: '{{ range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
           | query | sortByLabel "evidence" | sortByLabel "container" }} {{- if eq
           .Labels.evidence "accept_queue_full" }}{{ if (eq $.Labels.workload_kind
@@ -510,7 +576,7 @@ spec:
           end }} dropped connections because its accept queue was full.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          sum without (evidence) (
+          sum without (evidence, team) (
             # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])[30m:1m]) < 30
@@ -518,9 +584,15 @@ spec:
               or
             0 * last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h])) >= 10 # minutes to begin
             or
-          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])) >= 5 # minutes to continue
+          sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="accept_queue_full"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
           ALERTS{alertname="KernelGossipDroppingConnections",alertstate="firing"}
+        )
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_harm:max{evidence=~"accept_queue_full"}[30m]))
         )
       labels:
         severity: warning
@@ -530,7 +602,8 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}&viewPanel=18
-        description: '{{ $stalled := "-" }} {{- range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])"
+        description: '{{ $stalled := "-" }} {{- range printf "max by (container, evidence)
+          (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
           | query | sortByLabel "evidence" | sortByLabel "container" }} {{- if eq
           .Labels.evidence "memory_stalled" }}{{ $stalled = .Labels.container }}{{
@@ -557,7 +630,7 @@ spec:
           end }} was stalled on memory or had an OOM kill.'
       expr: |
         group by (cluster, namespace, workload, workload_kind) (
-          sum without (evidence) (
+          sum without (evidence, team) (
             # If a pause in the harm has ended the alert, only the minutes after that pause count.
             count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])
               and count_over_time(last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])[30m:1m]) < 30
@@ -565,11 +638,17 @@ spec:
               or
             0 * last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m]) + count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h])) >= 5 # minutes to begin
             or
-          sum without (evidence) (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])) >= 5 # minutes to continue
+          sum without (evidence, team) (count_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[1h]) and last_over_time(container:kernel_gossip_harm:max{evidence="memory_stalled"}[30m])) >= 5 # minutes to continue
             and on (cluster, namespace, workload, workload_kind)
           ALERTS{alertname="KernelGossipShortOfMemory",alertstate="firing"}
             or
           last_over_time(container:kernel_gossip_harm:max{evidence="oom_killed"}[22m])
+        )
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (last_over_time(container:kernel_gossip_harm:max{evidence=~"memory_stalled|oom_killed"}[30m]))
         )
       labels:
         severity: warning
@@ -579,7 +658,7 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}&viewPanel=19
-        description: '{{ range printf "max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m])"
+        description: '{{ range printf "max by (container, evidence) (max_over_time(workload:kernel_gossip_harm:max{cluster=%[1]q,namespace=%[2]q,workload=%[3]q,workload_kind=%[4]q}[30m]))"
           .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
           | query | sortByLabel "evidence" | sortByLabel "container" }} {{- if eq
           .Labels.evidence "host_tampering" }}{{ if (eq $.Labels.workload_kind "Cgroup")
@@ -601,7 +680,14 @@ spec:
           .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload }}{{
           end }} tried to load a kernel module or to register a helper program on
           the host.'
-      expr: group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
+      expr: |
+        group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_harm:max{evidence="host_tampering"})
+        )
       for: 1m
       labels:
         severity: warning
@@ -641,7 +727,14 @@ spec:
           in {{ $value | humanizePercentage }} of CPU periods despite low CPU usage.'
         throttle_percentage: '{{ $value | humanizePercentage | reReplaceAll "%" ""
           }}'
-      expr: container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m
+      expr: |
+        container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (container:kernel_gossip_cpu_hidden_throttling:ratio_rate5m)
+        )
       for: 10m
       labels:
         severity: info
@@ -668,7 +761,7 @@ spec:
         group by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{workload_kind="Cgroup",evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]))
       record: workload:kernel_gossip_cpu_limiting_parent:info
     - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
+        (max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_cores:max7d) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
           and
         (
           max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{phase="running"}) > 1.1 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_cores:recent) + 0.000001
@@ -688,7 +781,13 @@ spec:
           )
         )
           and on (cluster, namespace, workload, workload_kind)
-        (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]) or label_replace(workload:kernel_gossip_cpu_limiting_parent:info, "workload", "$1", "container", "(.+)"))
+        (last_over_time(workload:kernel_gossip_harm:max{evidence=~"requests_delayed|work_delayed|sensitive_.+|datagrams_dropped|restarted"}[30m]) or label_replace(workload:kernel_gossip_cpu_limiting_parent:info, "workload", "$1", "container", "(.+)")))
+          * on (cluster, namespace, workload, workload_kind) group_left (team)
+        group by (cluster, namespace, workload, workload_kind, team) (
+          topk by (cluster, namespace, workload, workload_kind) (1, timestamp(workload:kernel_gossip_team:info))
+            or on (cluster, namespace, workload, workload_kind)
+          group by (cluster, namespace, workload, workload_kind) (workload:kernel_gossip_cpu_limit_enough_cores:max7d or kernel_gossip_container_info{workload_kind=~"Pod|StaticPod",exported_container="",exported_pod=""})
+        )
       record: workload:kernel_gossip_cpu_limit_to_raise_cores:max
     - expr: |
         max by (cluster, namespace, workload, workload_kind, container, evidence) (
@@ -698,7 +797,7 @@ spec:
             max by (cluster, namespace, workload, workload_kind, container) (
               workload:kernel_gossip_cpu_limit_untold_periods:ratio_rate10m > 0.25
                 or
-              workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"} >= on (cluster, namespace, workload, workload_kind, container) group_left () workload:kernel_gossip_cpu_limit_to_raise_cores:max
+              workload:kernel_gossip_cpu_limit_enough_by_phase_cores:max7d{step="true"} >= on (cluster, namespace, workload, workload_kind, container) group_left () max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
             )
           , "evidence", "step", "", "")
             or on (cluster, namespace, workload, workload_kind, container)
@@ -735,6 +834,8 @@ spec:
               max_over_time(workload:kernel_gossip_harm:max{evidence="work_delayed"}[30m])
             )
           , 0.01), "evidence", "queued", "", "")
+            or
+          label_replace(last_over_time(workload:kernel_gossip_max_delay_exceeded_seconds:min[30m]), "evidence", "max_delay", "", "")
             or
           label_replace(max by (cluster, namespace, workload, workload_kind, container) (
             last_over_time(kernel_gossip_container_info{workload_kind="Cgroup",workload=~`^/(?:docker/|(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*(?:user@[0-9]+[.]service/(?:[A-Za-z0-9:_.@\\-]+[.]slice/)*)?docker-)([0-9a-f]{12})[0-9a-f]{52}(?:[.]scope)?$`}[10m])

@@ -1,0 +1,69 @@
+package recorded_test
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
+)
+
+func TestRecordedWorkloadsWithThresholds(t *testing.T) {
+	t.Parallel()
+	cases := []struct {
+		namespace, name, maxDelay string
+		isHarmed                  bool
+		row                       string // a pattern; empty for a workload without a finding
+	}{
+		{"harmed", "java", "1s", false, `^latency \+3\d\dms, tolerated$`},
+		{"twins", "slow-route", "1s", false, `^latency \+\d{3}ms or more$`},
+		{"harmed", "puma", "200ms", true, `^latency \+6\d\dms$`},
+		{"harmed", "mariadb", "20ms", true, `^latency \+\d\dms`},
+		{"healthy", "memcached", "20ms", false, ""},
+		{"twins", "sensitive-webhook", "5s", false, `^rare requests \+`},
+		{"twins", "sensitive-consumer", "20s", false, `^queued ~`},
+		{"twins", "lossy-syslog", "20s", true, `^drops \d+ datagrams/s$`},
+	}
+
+	tape, err := recorded.Read(filepath.Join(dir, "testdata", "tuned"+recorded.Suffix))
+	require.NoError(t, err)
+	for _, c := range cases {
+		find := func(kind string) *metav1.ObjectMeta { return tape.Owners.Find(owner.NewRef(c.namespace, kind, c.name)) }
+		metav1.SetMetaDataAnnotation(cmp.Or(find("Deployment"), find("StatefulSet")), delay.Annotation, c.maxDelay)
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		p, r := play(t, tape)
+		warnings := readWarnings(p)
+		list := r.List()
+
+		for _, c := range cases {
+			assert.Equal(t, c.isHarmed, len(warnings.Of(c.namespace, c.name)) > 0, "the warning for %s", c.name)
+
+			i := slices.IndexFunc(list, func(s *summary.Summary) bool { return s.Name == c.name && s.Main() != nil })
+			if c.row == "" {
+				assert.Negative(t, i, c.name)
+				continue
+			}
+			require.GreaterOrEqual(t, i, 0, "%s is not listed", c.name)
+			assert.Regexp(t, c.row, list[i].Columns().Impact, c.name)
+			assert.Equal(t, c.isHarmed, harm.IsHarm(list[i].Impact), "the finding about %s", c.name)
+
+			impacts := fmt.Sprintf(`workload:kernel_gossip_impact:max{harm!="none",workload=%q}`, c.name)
+			assert.Equal(t, c.isHarmed, len(p.Query(impacts, time.Now())) > 0, "the dashboards' row for %s", c.name)
+			t.Logf("%s at %s: %s; %s", c.name, c.maxDelay, list[i].Columns().Impact, list[i].Answer().Impact)
+		}
+	})
+}

@@ -1,0 +1,68 @@
+package harm
+
+import (
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/operator/api/v1alpha1"
+)
+
+// An exporter judges delays by the threshold of their workload. An impact keeps that threshold, so that the views can
+// state it, and so that past harm ends if the threshold is raised.
+
+// WithThreshold adds the threshold in an exporter's report, or 0, to an impact of throttling. i may be nil.
+func WithThreshold(i *v1alpha1.Impact, seconds float64) *v1alpha1.Impact {
+	hasDelay := TypeOf(i) == v1alpha1.ImpactDelayedRequests || TypeOf(i) == v1alpha1.ImpactQueuedWork || TypeOf(i) == v1alpha1.ImpactNoMeasuredHarm
+	if !hasDelay || seconds == 0 {
+		return i
+	}
+
+	judged := *i
+	judged.MaxDelaySeconds = seconds
+	return &judged
+}
+
+// ThresholdOf returns the threshold that applied to an impact, or the default if that is unknown.
+func ThresholdOf(i *v1alpha1.Impact) delay.Threshold {
+	return delay.ReportedThreshold(i.MaxDelaySeconds)
+}
+
+// IsTolerated reports whether an impact is a server's delay that is harmless only because its threshold is above the
+// default. i may be nil.
+func IsTolerated(i *v1alpha1.Impact) bool {
+	isServers := TypeOf(i) == v1alpha1.ImpactNoMeasuredHarm && !HasRareRequests(i)
+	return isServers && ThresholdOf(i).Tolerates(delay.Delay{Seconds: i.DelaySeconds, AtLeast: i.LowerBound})
+}
+
+// UnderThreshold returns what a stored impact means under the current threshold, which is 0 if it is unknown. i may be nil.
+func UnderThreshold(i *v1alpha1.Impact, seconds float64) *v1alpha1.Impact {
+	isHarmfulDelay := TypeOf(i) == v1alpha1.ImpactDelayedRequests || (IsSensitive(i) && !IsSaturated(i))
+	if !isHarmfulDelay || seconds <= ThresholdOf(i).Seconds() || seconds < leadingValue(i) {
+		return i
+	}
+	if IsSensitive(i) {
+		return WithThreshold(WithoutSensitivity(i), seconds)
+	}
+
+	harmless := *WithThreshold(i, seconds)
+	harmless.Type = v1alpha1.ImpactNoMeasuredHarm
+	if i.DroppedDatagramsPerSecond > 0 {
+		harmless.Type = v1alpha1.ImpactDroppedDatagrams
+	}
+	return &harmless
+}
+
+// DescribeThreshold returns a sentence without the final period, or "" if the threshold is unknown or decides nothing.
+// It applies to rare requests and to queued work only in a latency-sensitive container. i may be nil.
+func DescribeThreshold(i *v1alpha1.Impact, isSensitive bool) string {
+	if !HasDelay(i) || i.MaxDelaySeconds == 0 {
+		return ""
+	}
+
+	switch {
+	case IsSaturated(i) && i.DelaySeconds == 0, i.DelaySeconds == 0 && !isSensitive:
+		return ""
+	case i.LowerBound:
+		t := ThresholdOf(i)
+		return "The threshold is " + FormatSeconds(t.Seconds()) + ", or " + FormatSeconds(t.BoundSeconds()) + " for a lower bound"
+	}
+	return "The threshold is " + FormatSeconds(i.MaxDelaySeconds)
+}
