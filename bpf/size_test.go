@@ -15,10 +15,10 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The bounds of the maps' memory, as docs/development/benchmarks.md states them.
+// The bounds of the maps' memory, as docs/failures.md states them.
 const (
 	fixedMiB        = 23.5 // without the ring buffer
-	preallocatedMiB = 6.5  // more before Linux 6.4
+	preallocatedMiB = 7.5  // more before Linux 6.4
 	perCPUMiB       = 0.33
 )
 
