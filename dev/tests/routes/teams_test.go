@@ -84,6 +84,7 @@ func TestAWarningAndItsFindingsFollowTheTeam(t *testing.T) {
 
 	for _, team := range []string{"payments", "search"} {
 		c.team = team
+		c.pod = &pod{name: "web-abc-" + team, id: c.pod.id + 1, created: c.pod.created, limit: lowLimit}
 		c.deploy()
 		for range 7 {
 			c.run(slow, time.Minute)
