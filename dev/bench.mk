@@ -62,7 +62,7 @@ kills: ## kill and upgrade both programs under load
 
 TRACES := dev/bench/whatif/testdata
 .PHONY: bench-whatif
-# Measure the accuracy of predicted limits on this kernel and write docs/development/limit-accuracy.md; takes an hour on a quiet
+# Measure the accuracy of predicted limits on this kernel and write docs/development/results.md; takes an hour on a quiet
 # machine, as root (SEEDS=1).
 bench-whatif: ## measure the accuracy of predicted limits
 	cd dev && go build -o ../bin/whatif ./bench/cmd/whatif

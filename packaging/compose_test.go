@@ -16,7 +16,7 @@ func TestComposeUsesTheRulesOfTheGuide(t *testing.T) {
 		return regexp.MustCompile(`rule_files:\s+- \S+`).FindAllString(string(text), -1)
 	}
 
-	guide := read("../docs/install.md")
+	guide := read("../docs/machine.md")
 	require.NotEmpty(t, guide)
 	assert.Equal(t, guide, read("compose/prometheus.yml"))
 }

@@ -11,8 +11,7 @@ import (
 const (
 	// zScore is the quantile of the normal distribution for a 90% interval.
 	zScore = 1.645
-	// tolerance is the relative error of the limit, as documented in
-	// docs/development/limit-accuracy.md.
+	// tolerance is the relative error of the limit. make eval-whatif measures that error.
 	tolerance = 0.05
 )
 

@@ -6,19 +6,21 @@ import (
 	"os"
 	"runtime"
 	"strings"
-	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
-// Update replaces a section of docs/development/benchmarks.md. The working directory must be dev/.
+// Page is the path of the published results in the repository.
+const Page = "docs/development/results.md"
+
+// Update replaces a section of the page. The working directory must be dev/.
 func Update(section, text string) error {
-	return markdown.Update("../docs/development/benchmarks.md", section, text)
+	return markdown.Update("../"+Page, section, text)
 }
 
-// Machine describes the number and model of the CPUs, the kernel version, and today's date.
+// Machine describes the number and model of the CPUs, and the kernel version.
 func Machine() string {
 	model := runtime.GOARCH
 	if info, err := os.ReadFile("/proc/cpuinfo"); err == nil {
@@ -34,5 +36,5 @@ func Machine() string {
 	if unix.Uname(&uts) == nil {
 		release, _, _ = strings.Cut(unix.ByteSliceToString(uts.Release[:]), "-") // Drop the distribution's suffix.
 	}
-	return fmt.Sprintf("%d CPUs (%s), Linux %s, %s", runtime.NumCPU(), model, release, time.Now().UTC().Format(time.DateOnly))
+	return fmt.Sprintf("%d CPUs (%s), Linux %s", runtime.NumCPU(), model, release)
 }

@@ -13,7 +13,7 @@ import (
 // A benchmark runs for minutes before it writes its section of the document. This test detects a
 // missing section before that time is spent.
 func TestDocumentHasItsSection(t *testing.T) {
-	doc, err := os.ReadFile("../../../docs/development/benchmarks.md")
+	doc, err := os.ReadFile("../../../" + Page)
 	require.NoError(t, err)
 	section, err := markdown.Section(string(doc), "exporters")
 	require.NoError(t, err)

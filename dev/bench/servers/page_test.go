@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/bench/performance"
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
@@ -22,10 +23,8 @@ import (
 )
 
 const (
-	page = root + "docs/development/real-servers.md"
-	// example is the server whose findings the page quotes.
-	example = "puma"
-	absent  = "–"
+	page   = root + performance.Page
+	absent = "–"
 )
 
 var update = flag.Bool("update", false, "write the published run into the documentation")
@@ -33,10 +32,8 @@ var update = flag.Bool("update", false, "write the published run into the docume
 func TestPageShowsThePublishedRun(t *testing.T) {
 	r := readPublished(t)
 	for section, text := range map[string]string{
-		"summary":  r.describeMachine() + "\n\n" + r.checkTable(),
-		"limits":   r.limitTable(),
-		"findings": r.findingTable() + "\n" + r.changeTable(),
-		"output":   r.quoteOutput(),
+		"summary": r.describeMachine() + "\n\n" + r.checkTable(),
+		"limits":  r.serverTable(),
 	} {
 		assert.NoError(t, markdown.Check(page, section, text, *update))
 	}
@@ -119,6 +116,21 @@ func findAddedLatencies(list string) []string {
 	return workloadAndImpact.FindAllString(singleSpaced, -1)
 }
 
+// serverTable has the published values. The benchmark prints the other tables.
+func (r *results) serverTable() string {
+	header := []string{"server", "client's delay", "finding", "limit", "recommended", "lowest that is enough", "slowest 1% before and after"}
+
+	var rows [][]string
+	for _, p := range r.filter((*result).isHarmed) {
+		_, enough := p.bracket()
+		rows = append(rows, []string{
+			p.Name, milliseconds(p.clientDelay()), p.With.formatImpact(), p.Initial.Limit.String(), p.Recommended.Limit.String(), enough.String(),
+			formatChange(p.Initial.All.Slowest, p.Recommended.All.Slowest),
+		})
+	}
+	return markdown.Table(header, rows)
+}
+
 func (r *results) limitTable() string {
 	header := []string{"server", "requests", "usage", "initial limit (throttled)", "p99", "recommended (throttled)", "p99", "p99 without a limit", "share of the gain", "lowest limit that is enough"}
 
@@ -158,12 +170,6 @@ func (r *results) changeTable() string {
 		rows = append(rows, []string{p.Name, formatChange(p.Initial.All.Slowest, p.Recommended.All.Slowest), p.formatBoth(statement.formatChange)})
 	}
 	return markdown.Table([]string{"slowest 1%, before and after the change", "client", "finding"}, rows)
-}
-
-func (r *results) quoteOutput() string {
-	const format = "At the initial limit:\n\n```text\n$ kubectl gossip show deployment/%s\n%s```\n\nAt the recommended limit:\n\n```text\n%s```\n"
-	p := r.find(example)
-	return fmt.Sprintf(format, example, p.ShowBefore, p.ShowAfter)
 }
 
 func (r *results) find(name string) *result {

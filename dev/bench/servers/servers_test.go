@@ -1,6 +1,23 @@
 // Package servers runs real servers under CPU limits, and compares what their clients measure with
 // what kernel-gossip reports. Run it with make bench-servers. The tests replay the published run,
-// which docs/development/real-servers.md describes.
+// which docs/development/results.md shows. RESULTS=1 also writes the README's picture.
+//
+// The programs are Debian's packages, and all run at the same time in the cgroups of pods. One exporter
+// reports to two operators, each with its own API server, and one of them uses Prometheus. The benchmark
+// takes the place of the kubelet. The alert needs 15 minutes to fire, so the benchmark reads the record
+// from which the alert takes its delay.
+//
+// Requests arrive at random, and do not wait for earlier responses. For most servers, 2% to 4% of the
+// requests are large. The rate is calibrated to use 35% to 65% of the initial limit, but the real usage can
+// be much higher.
+//
+// Each server runs for 320 seconds at its initial limit, for 150 seconds at the limit that the plugin lists,
+// and for 90 seconds without a limit. Three more steps search for the lowest limit that is enough, by
+// bisection. All steps begin with the same 90 seconds of requests, which each p99 covers. The client's delay
+// is the time that the initial limit adds to the slowest 1% of requests.
+//
+// The servers compete for the CPUs with each other and with the machine's other work. Steal time raises
+// their usage and their latency, and varies between the steps.
 package servers
 
 import (
@@ -64,6 +81,8 @@ func BenchmarkServers(b *testing.B) {
 
 	run.results.BusyRatio, run.results.StolenRatio = busySince()
 	fmt.Println(run.results.limitTable())
+	fmt.Println(run.results.findingTable())
+	fmt.Println(run.results.changeTable())
 	fmt.Println(run.results.checkTable())
 }
 

@@ -1,6 +1,27 @@
 // Package whatif runs known load shapes on the real scheduler at several CPU limits, and records
 // the demand probe's data. It then compares the predictions from one limit with the measurements at
 // another.
+//
+// # Methods
+//
+// Each method computes a next limit from one run, up to the number of CPUs. A run that is shorter than the plugin's
+// 40 seconds counts as if it had been repeated. A limit is enough if it throttles at most 1% of the periods. At a whole
+// number of cores, brief throttling and 50m for helper threads don't count. The size is a method's limit divided by the
+// lowest limit that is enough.
+//
+// # Recordings
+//
+//   - In testdata/pod and testdata/busy, each load ran in a cgroup whose parent has the same limit, and both period timers
+//     had random phases. Threads waited for a CPU 0.2 and 4.6 times as long as they ran. The throttling at the next limit
+//     is interpolated between the recorded limits.
+//   - In testdata/many, thread pools ran on 16 CPUs in QEMU, where a thread imitates work by halting its virtual CPU. Only
+//     the initial limit is recorded, and later limits are simulated. The simulator hands out quota in slices, and models
+//     neither neighbors nor a pod cgroup. A start that never reaches 1% counts as 15 steps.
+//   - The simulated runtimes model the threads of the JVM, Go and Node.js on 16 and 96 CPUs. In a surge, the traffic
+//     doubles for 15 seconds of each minute.
+//   - The model's thresholds and the plugin's factor were tuned on the synthetic loads in testdata itself, and on the six
+//     real programs in testdata/programs. The rule that splits a run into bursts was chosen on the loads in pods, on those
+//     programs, and on other recordings of the real servers.
 package whatif
 
 import (

@@ -134,6 +134,9 @@ func elsewhere() map[string]string {
 		"docker compose":                        systemd,
 		"sudo kernel-gossip-exporter":           systemd,
 		"systemctl status":                      systemd,
+		"sudo apt install prometheus":           systemd,
+		"sudo systemctl restart":                systemd,
+		"amtool":                                systemd,
 		"sudo apt purge":                        systemd,
 		"make try":                              source,
 		"make test":                             ".ci/run runs it",
@@ -147,8 +150,8 @@ func elsewhere() map[string]string {
 func commands(t *testing.T) []string {
 	t.Helper()
 	var all []string
-	for _, page := range []struct{ name, heading string }{{"README.md", ""}, {"docs/install.md", ""}, {"docs/kubectl-gossip.md", ""}, {"docs/findings.md", ""}, {"docs/recommended-limit.md", ""}} {
-		lines, err := scenario.Commands(root, page.name, page.heading)
+	for _, page := range []string{"README.md", "docs/install.md", "docs/machine.md", "docs/kubectl-gossip.md", "docs/findings.md", "docs/recommended-limit.md"} {
+		lines, err := scenario.Commands(root, page, "")
 		require.NoError(t, err)
 		for _, line := range lines {
 			if last := len(all) - 1; last >= 0 && strings.HasSuffix(all[last], " &") {

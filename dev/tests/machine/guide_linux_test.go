@@ -1,5 +1,5 @@
-// Package machine follows the guide for a single machine, with real systemd, Docker, Podman and Prometheus. It needs
-// no registry. Run it with `make test-machine`.
+// Package machine follows the guide for a single machine, with real systemd, Docker, Podman, Prometheus and
+// Alertmanager. It needs no registry. Run it with `make test-machine`.
 package machine
 
 import (
@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	root    = "../../.."
-	guide   = "docs/install.md"
-	heading = "A single machine"
+	root        = "../../.."
+	guide       = "docs/machine.md"
+	installPage = "docs/install.md"
 
 	// aboutKubernetes matches what no text about a machine may mention.
 	aboutKubernetes = `(?i)\b(pods?|nodes?|kubectl|kubelet)\b`
@@ -34,6 +34,7 @@ func TestGuide(t *testing.T) {
 	m.run(t, "for engine in docker podman; do $engine run -d --name=old --network=none $files test sleep infinity; done")
 	m.install(t)
 	m.configurePrometheus(t)
+	m.getFirstNotification(t)
 	servers := m.startServers(t)
 
 	// The first two parts use the time that the warnings need.
@@ -42,16 +43,16 @@ func TestGuide(t *testing.T) {
 	t.Run("warnings", func(t *testing.T) { m.testWarnings(t, servers) })
 	t.Run("units", m.testUnits)
 
-	m.follow(t, "Uninstall", "sudo apt purge")
+	m.follow(t, installPage, "sudo apt purge")
 	assert.Empty(t, m.run(t, "find /etc /usr /var -xdev -name '*kernel-gossip*'"))
 
 	t.Run("Compose", m.testCompose)
 }
 
-// follow runs the guide's commands that have one of the prefixes, in the order of the prefixes.
-func (m *machine) follow(t *testing.T, heading string, prefixes ...string) (output string) {
+// follow runs a page's commands that have one of the prefixes, in the order of the prefixes.
+func (m *machine) follow(t *testing.T, page string, prefixes ...string) (output string) {
 	t.Helper()
-	commands, err := scenario.Commands(root, guide, heading)
+	commands, err := scenario.Commands(root, page, "")
 	require.NoError(t, err)
 
 	for _, prefix := range prefixes {
@@ -71,7 +72,7 @@ func (m *machine) follow(t *testing.T, heading string, prefixes ...string) (outp
 
 func (m *machine) install(t *testing.T) {
 	t.Helper()
-	output := m.follow(t, heading, "sudo apt install ./bin/")
+	output := m.follow(t, guide, "sudo apt install")
 	assert.Contains(t, output, "The exporter listens on port 9955, and the operator on port 9956")
 
 	m.run(t, "retry curl -fs --fail-early http://127.0.0.1:9955/-/ready http://127.0.0.1:9956/-/ready")
@@ -90,7 +91,7 @@ type prometheusConfig struct {
 // configurePrometheus checks the guide's file as a replacement for Debian's file, and then uses both files together.
 func (m *machine) configurePrometheus(t *testing.T) {
 	t.Helper()
-	blocks, err := scenario.Blocks(root, guide, heading, "yaml")
+	blocks, err := scenario.Blocks(root, guide, "2. Load the rules", "yaml")
 	require.NoError(t, err)
 	m.write(t, "replaced.yml", []byte(blocks[0]))
 	assert.Contains(t, m.run(t, "promtool check config replaced.yml"), "kernel-gossip-alerts.rules.yml")
@@ -106,14 +107,28 @@ func (m *machine) configurePrometheus(t *testing.T) {
 	merged, err := yaml.Marshal(debian)
 	require.NoError(t, err)
 	m.write(t, "merged.yml", merged)
-	m.run(t, `retry query up
-		cp merged.yml /etc/prometheus/prometheus.yml
-		systemctl restart prometheus
-		retry query 'up{job="kernel-gossip-exporter"} == 1'`)
+	m.run(t, "retry query up; cp merged.yml /etc/prometheus/prometheus.yml")
+}
+
+// getFirstNotification follows the guide's last two steps. A stand-in for Slack appends each message to the file messages.
+func (m *machine) getFirstNotification(t *testing.T) {
+	t.Helper()
+	blocks, err := scenario.Blocks(root, guide, "3. Route the alerts", "yaml")
+	require.NoError(t, err)
+	m.write(t, "alertmanager.yml", []byte(strings.Replace(blocks[0], "https://slack.example", "http://127.0.0.1:8000", 1)))
+	m.run(t, `cp alertmanager.yml /etc/prometheus/alertmanager.yml
+		systemd-run --unit=slack python3 -S /srv/testdata/slack.py 8000 /srv/messages`)
+
+	m.follow(t, guide, "sudo systemctl restart")
+	m.run(t, `retry query 'up{job="kernel-gossip-exporter"} == 1'
+		retry curl -fs http://127.0.0.1:9093/-/ready`)
+
+	m.follow(t, guide, "amtool")
+	m.run(t, "retry grep KernelGossipTest messages")
 }
 
 func (m *machine) testMetrics(t *testing.T) {
-	output := m.follow(t, heading, "sudo kernel-gossip-exporter", "systemctl status")
+	output := m.follow(t, guide, "sudo kernel-gossip-exporter", "systemctl status")
 	assert.Contains(t, output, "throttle counters", "doctor")
 	assert.Contains(t, output, "web.service", "top")
 
@@ -148,7 +163,7 @@ func (m *machine) testUnits(t *testing.T) {
 
 func (m *machine) testCompose(t *testing.T) {
 	m.run(t, "systemctl stop prometheus; . testdata/images.sh")
-	m.follow(t, "Docker", "docker compose")
+	m.follow(t, installPage, "docker compose")
 
 	m.run(t, `busy=$(docker run -d --cpus=0.05 $files test sh -c 'while :; do :; done')
 		retry query "kernel_gossip_cpu_throttled_periods_total{namespace='localhost',container=~'.*$busy.*'} > 0"

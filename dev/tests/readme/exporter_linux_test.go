@@ -20,6 +20,7 @@ import (
 
 const (
 	root    = "../../.."
+	page    = "docs/machine.md"
 	heading = "Only the exporter"
 
 	// twoTerminals runs one command in the background, and keeps the other command's latest output in the file $OUTPUT.
@@ -36,10 +37,10 @@ func TestOnlyTheExporter(t *testing.T) {
 		t.Skip("this test loads eBPF programs, which needs root")
 	}
 
-	commands, err := scenario.Commands(root, "README.md", heading)
+	commands, err := scenario.Commands(root, page, heading)
 	require.NoError(t, err)
 	require.Len(t, commands, 3)
-	samples, err := scenario.Blocks(root, "README.md", heading, "text")
+	samples, err := scenario.Blocks(root, page, heading, "text")
 	require.NoError(t, err)
 	require.Len(t, samples, 1)
 	shown := parseSeries(t, samples[0])

@@ -15,7 +15,7 @@ import (
 )
 
 func TestPrometheusLoadsTheConfigurationOfASingleMachine(t *testing.T) {
-	blocks, err := scenario.Blocks(root, "docs/install.md", "A single machine", "yaml")
+	blocks, err := scenario.Blocks(root, page, "2. Load the rules", "yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, blocks)
 

@@ -13,21 +13,10 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/kernel-gossip/kernel-gossip/dev/tests/scenario"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
-
-// readMachineExamples returns the guide's prometheus.yml, and its rule file for a consumer.
-func readMachineExamples(t *testing.T) []string {
-	t.Helper()
-	blocks, err := scenario.Blocks("../../..", "docs/install.md", "A single machine", "yaml")
-	require.NoError(t, err)
-	require.Len(t, blocks, 2)
-
-	return blocks
-}
 
 // hostCgroup is a cgroup on a machine without Kubernetes.
 type hostCgroup struct {
@@ -165,7 +154,7 @@ func TestDockerContainerWithTheWholeMachine(t *testing.T) {
 
 func TestGuidesRuleGivesAConsumerTheWarning(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "sensitive.rules.yml")
-	require.NoError(t, os.WriteFile(file, []byte(readMachineExamples(t)[1]), 0o600))
+	require.NoError(t, os.WriteFile(file, []byte(readExample(t, "docs/machine.md", "Settings", "yaml")), 0o600))
 	queued := map[string]float64{"cpu_throttle_queue_seconds": 0.5}
 
 	s := playRules(t, 25*minute, func(s *simulation) {

@@ -44,6 +44,10 @@ var controls = []struct {
 
 // testHealthy runs popular programs under a light load, beside a few real faults. Only the faults may get a
 // warning, or a finding above info.
+//
+// The scenario reads all findings and alerts every five seconds, from before the first workload starts. It fails if a
+// request or a Job fails, or if a container restarts. At the end, it compares each pod's metrics with the kernel's
+// counters, except for the time spent waiting for a CPU or for memory. HAProxy and nginx stand in for a mesh's sidecar.
 func testHealthy(t *testing.T, e *env) {
 	e = e.in(t, "healthy")
 	faulty := e.in(t, faultyNamespace)
@@ -87,8 +91,8 @@ func testHealthy(t *testing.T, e *env) {
 	missed := findMissedAlarms(seen)
 	assert.Empty(t, missed, "the controls lack these alerts, or these findings above info")
 
-	publish(t, healthyPage, "result", describeAlarms(seen, missed)+aboutPHP)
-	e.publishRun(t, healthyPage)
+	publish(t, "healthy", describeAlarms(seen, missed)+aboutPHP)
+	e.publishRun(t, "healthy")
 }
 
 func findMissedAlarms(seen map[alarm]bool) (missed []string) {

@@ -69,6 +69,7 @@ var plan = []stage{{
 		{"exporter restarted", testExporterRestart},
 		{"documented commands", testDocumented},
 		{"examples for users of Prometheus", testPrometheusPage},
+		{"the first notification", testFirstNotification},
 		{"two teams get their own alerts, and set a threshold", testTeams},
 		{"60 more pods at once", testCrowd},
 		{"API server down for a minute", testOutage},

@@ -6,55 +6,49 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/bench/performance"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/throttled"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
 )
 
-const (
-	harmedPage  = "docs/development/harmed-workloads.md"
-	healthyPage = "docs/development/healthy-software.md"
-)
-
-// publish logs a result. After a run of full length, the flag -results also writes it into a section of a page.
-func publish(t *testing.T, page, section, text string) {
+// publish logs a result. After a run of full length, the flag -results also writes it into a section of the results.
+func publish(t *testing.T, section, text string) {
 	note(t, "\n%s", text)
 
 	if *publishes && *healthySpan == fullHealthySpan {
-		assert.NoError(t, markdown.Update(filepath.Join(root, page), section, text))
+		assert.NoError(t, markdown.Update(filepath.Join(root, performance.Page), section, text))
 	}
 }
 
 func (r trial) publishTable(t *testing.T, topic string, header []string, rows [][]string) {
 	table := markdown.Table(header, rows)
 	r.save(t, topic+".md", table)
-	publish(t, harmedPage, r.name+"-"+topic, table)
+	publish(t, r.name+"-"+topic, table)
 }
 
-// publishRun says where a page's results come from.
-func (e *env) publishRun(t *testing.T, page string) {
+// publishRun says where a scenario's results come from.
+func (e *env) publishRun(t *testing.T, scenario string) {
 	var node corev1.Node
 	require.NoError(t, e.API.Get(ctx, client.ObjectKey{Name: e.NodeName}, &node))
 	versions := node.Status.NodeInfo
 	kernel, _, _ := strings.Cut(versions.KernelVersion, "-")
 
-	publish(t, page, "run", fmt.Sprintf("The results are from one run of %s on %s, on %d CPUs, with Linux %s, cgroup v%d and Kubernetes %s.\n",
-		program.Commit(ctx), time.Now().Format(time.DateOnly), runtime.NumCPU(), kernel, throttled.Version(), versions.KubeletVersion))
+	publish(t, scenario+"-run", fmt.Sprintf("The results are from one run of %s, on %d CPUs, with Linux %s, cgroup v%d and Kubernetes %s.\n",
+		program.Commit(ctx), runtime.NumCPU(), kernel, throttled.Version(), versions.KubeletVersion))
 }
 
 // Without this test, only the end of a long scenario would show that its results have no place.
 func TestPagesHaveTheirSections(t *testing.T) {
 	for page, sections := range map[string][]string{
-		harmedPage:                           {"run", "tuned-alerts", "tuned-limits", "unseen-alerts", "unseen-limits"},
-		healthyPage:                          {"run", "result"},
+		performance.Page:                     {"harmed-run", "tuned-alerts", "tuned-limits", "unseen-alerts", "unseen-limits", "healthy-run", "healthy"},
 		"internal/tools/recorded/ANSWERS.md": {"tuned", "unseen", "prefork", "crowded", recorded.HealthyTape},
 	} {
 		for _, section := range sections {

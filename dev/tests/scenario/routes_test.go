@@ -59,9 +59,10 @@ func replaceOnce(t T, text, old, replacement string) string {
 	return strings.Replace(text, old, replacement, 1)
 }
 
-// routeExample returns the configuration of kube-prometheus-stack's Alertmanager after a user has followed docs/prometheus.md.
+// routeExample returns the configuration of kube-prometheus-stack's Alertmanager after a user has followed the tutorial,
+// and optionally docs/prometheus.md.
 func routeExample(t T, slackURL string, webhook bool) string {
-	blocks := must(Blocks(root, prometheusPage, "Route the alerts", "yaml"))(t)
+	blocks := must(Blocks(root, tutorialPage, "4. Get a notification", "yaml"))(t)
 	require.Len(t, blocks, 1)
 	var values stackValues
 	require.NoError(t, yaml.UnmarshalStrict([]byte(replaceOnce(t, blocks[0], "https://slack.example/YOUR-WEBHOOK", slackURL)), &values))
@@ -131,6 +132,21 @@ func (i *inbox) await(t *testing.T, count int) (received []delivery) {
 		assert.Len(c, received, count)
 	}, time.Minute, 50*time.Millisecond)
 	return received
+}
+
+// findMessage returns the first message for Slack that contains the text, or "".
+func (i *inbox) findMessage(text string) string {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+
+	for _, d := range i.received {
+		for _, a := range d.Attachments {
+			if strings.Contains(a.Text, text) {
+				return a.Text
+			}
+		}
+	}
+	return ""
 }
 
 type routedAlert struct {

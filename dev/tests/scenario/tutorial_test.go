@@ -33,11 +33,7 @@ var tutorialSteps = []struct{ command, output string }{
 // reader, it repeats a command until the expected output appears, and runs the printed fix at once.
 func testTutorial(t *testing.T, e *env) {
 	e = e.in(t, sample.Namespace)
-	must(e.Kubectl(ctx, sample.Manifest(SampleImage), "apply", "-n", e.Namespace, "-f", "-"))(t)
-	t.Cleanup(func() { // The sample must not take CPU time from later scenarios.
-		e.kubectl(t, "delete", "deployment/sample", "-n", e.Namespace, "--cascade=foreground")
-	})
-	e.kubectl(t, "rollout", "status", "deployment/sample", "-n", e.Namespace, "--timeout=5m")
+	e.startSample(t)
 	e.assertHookRan(t)
 
 	began := time.Now()
@@ -63,10 +59,34 @@ func testTutorial(t *testing.T, e *env) {
 	e.checkTutorialsReport(t)
 }
 
+func (e *env) startSample(t *testing.T) {
+	must(e.Kubectl(ctx, sample.Manifest(SampleImage), "apply", "-n", e.Namespace, "-f", "-"))(t)
+	t.Cleanup(func() { // The sample must not take CPU time from later scenarios.
+		e.kubectl(t, "delete", "deployment/sample", "-n", e.Namespace, "--cascade=foreground")
+	})
+	e.kubectl(t, "rollout", "status", "deployment/sample", "-n", e.Namespace, "--timeout=5m")
+}
+
+// testFirstNotification gives the cluster's Alertmanager the tutorial's values, and waits for the message about the sample.
+func testFirstNotification(t *testing.T, e *env) {
+	slack := newInbox(t)
+	e.reloadAlertmanager(t, routeExample(t, slack.URL, slackOnly))
+	t.Cleanup(func() { e.reloadAlertmanager(t, alertmanagerConfig(t)) })
+	e.in(t, "first-notification").startSample(t)
+
+	var message string
+	e.until(t, 6*time.Minute, "the message about the sample", func(t T) {
+		message = slack.findMessage("deployment/sample")
+		require.NotEmpty(t, message)
+	})
+	note(t, "Slack gets:\n%s", message)
+	assert.Regexp(t, `Container server was delayed by .* CPU limit of 250m`, message)
+}
+
 // checkTutorialsReport runs the tutorial's request to the webhook.
 func (e *env) checkTutorialsReport(t *testing.T) {
 	const endPortForward = "trap 'kill $!' EXIT\n"
-	script := must(Blocks(root, tutorialPage, "6. Send a report yourself", "sh"))(t)[0]
+	script := must(Blocks(root, tutorialPage, "Send a report yourself", "sh"))(t)[0]
 	must(e.Shell(ctx, root, "set -e\n"+endPortForward+script))(t)
 
 	var w v1alpha1.KernelWhisper

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/bench/performance"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
@@ -62,7 +63,7 @@ func TestPublishedRunHasItsLoadsAndSections(t *testing.T) {
 		assert.Contains(t, loadNames(), trial.load)
 	}
 
-	document, err := os.ReadFile("../../../../docs/development/benchmarks.md")
+	document, err := os.ReadFile("../../../../" + performance.Page)
 	require.NoError(t, err)
 	_, err = markdown.Section(string(document), "servers")
 	assert.NoError(t, err)

@@ -1,7 +1,23 @@
 // Command exporters runs the exporter, cAdvisor (configured as in the kubelet) and node_exporter
 // side by side on the same containers. It writes their resource usage into
-// docs/development/benchmarks.md. If any flag is given, it only prints the results. Run it as root
+// docs/development/results.md. If any flag is given, it only prints the results. Run it as root
 // in dev/.
+//
+// Of every five containers, three work far below their CPU limit, one is throttled for several periods and then sleeps,
+// and one has two threads that compete for a CPU. All make a system call after every 8 µs of CPU time, like PostgreSQL
+// under pgbench -S. The exporter gets its pods, the kubelet's usage and token reviews from a stand-in server, and reports
+// to an operator, whose own cost is not included.
+//
+// The exporter samples every second. cAdvisor samples every 10 to 15 seconds, and also reports each pod's cgroup. Each
+// program is scraped every 15 s with compression. An ended container stays in the exporter's metrics until it has been
+// scraped once more, so scrapes are larger under churn.
+//
+// CPU time and memory come from each program's cgroup. Each program runs from a new copy, so that its cgroup is charged
+// for the executable ("files"). The memory is the mean of a phase's last minute, and the steady peak includes the start.
+// The exporter's records keep growing until they cover 30 minutes. The probes' run time is estimated from samples, and
+// excludes the kernel's cost of calling the programs.
+//
+// Run a comparison with -baseline in both orders, because the second probes profit from warm caches.
 package main
 
 import (

@@ -20,14 +20,12 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/whatif"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/shape"
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 const (
 	asChild = "shape"
 
 	testdata = "bench/whatif/testdata"
-	page     = "../docs/development/limit-accuracy.md"
 
 	length = 12 * time.Second // per run
 	phases = 4                // recordings of each periodic shape
@@ -56,11 +54,11 @@ func run(ctx context.Context) error {
 	case "evaluate":
 		return errors.Join(
 			compareWithRules(),
-			evaluate("pod", whatif.StepTable, "pod"),
-			evaluate("busy", whatif.StepTable, "busy"),
-			evaluate("many", first(whatif.ManyCPUsTable), "many"),
-			evaluate("accuracy", first(whatif.Accuracy, whatif.SumAccuracy), "."),
-			evaluate("programs", first(whatif.ProgramAccuracy), "programs"))
+			publishPredictions(),
+			show("One step in a pod", whatif.StepTable, "pod"),
+			show("One step in a pod on a busy node", whatif.StepTable, "busy"),
+			show("Many CPUs", first(whatif.ManyCPUsTable), "many"),
+			show("Predictions for synthetic loads", first(whatif.Accuracy, whatif.SumAccuracy), "."))
 	}
 	return record(ctx, o)
 }
@@ -72,7 +70,7 @@ func compareWithRules() error {
 	}
 
 	fmt.Println(table)
-	return markdown.Update(page, "rules", table)
+	return performance.Update("rules", table)
 }
 
 // first returns a function that renders the given tables and joins them. That function uses only
@@ -87,21 +85,34 @@ func first(tables ...func(whatif.Traces) string) func(...whatif.Traces) string {
 	}
 }
 
-// evaluate renders a table from directories of traces, and writes it into a section of
-// limit-accuracy.md.
-func evaluate(section string, table func(...whatif.Traces) string, dirs ...string) error {
-	var all []whatif.Traces
-	text := ""
-	for _, dir := range dirs {
-		traces, err := whatif.ReadDir(filepath.Join(testdata, dir))
-		if err != nil {
-			return err
-		}
-		all, text = append(all, traces), text+fmt.Sprintf("%d runs on %s.\n", len(traces.Runs), traces.Machine)
+// render evaluates a directory of traces.
+func render(table func(...whatif.Traces) string, dir string) (string, error) {
+	traces, err := whatif.ReadDir(filepath.Join(testdata, dir))
+	if err != nil {
+		return "", err
 	}
-	text += "\n" + table(all...)
+
+	return fmt.Sprintf("%d runs on %s.\n\n%s", len(traces.Runs), traces.Machine, table(traces)), nil
+}
+
+func show(title string, table func(...whatif.Traces) string, dir string) error {
+	text, err := render(table, dir)
+	if err != nil {
+		return err
+	}
+
+	fmt.Printf("## %s\n\n%s\n", title, text)
+	return nil
+}
+
+func publishPredictions() error {
+	text, err := render(first(whatif.ProgramAccuracy), "programs")
+	if err != nil {
+		return err
+	}
+
 	fmt.Println(text)
-	return markdown.Update(page, section, text)
+	return performance.Update("programs", text)
 }
 
 func record(ctx context.Context, o options) (err error) {

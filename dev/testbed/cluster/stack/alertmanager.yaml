@@ -1,5 +1,5 @@
 # This is the default value of alertmanager.config in kube-prometheus-stack 88.5.3, without its
-# templates. The examples in docs/prometheus.md are merged into it.
+# templates. The examples in docs/tutorial.md and docs/prometheus.md are merged into it.
 global: {resolve_timeout: 5m}
 inhibit_rules:
   - {source_matchers: [severity = critical], target_matchers: [severity =~ warning|info], equal: [namespace, alertname]}

@@ -1,0 +1,40 @@
+package docs
+
+import (
+	"path"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// If a page needs more words, first cut a topic that nobody needs, or move a method into the code.
+func TestTheManualStaysShort(t *testing.T) {
+	words := map[string]int{} // by page and by directory
+	for page, text := range files(t, ".md") {
+		words[page] = len(strings.Fields(text))
+		words[path.Dir(page)] += words[page]
+	}
+
+	for name, most := range map[string]int{"README.md": 1000, "docs/development": 18000, "docs/teams.md": 300} {
+		assert.Positive(t, words[name], name)
+		assert.LessOrEqual(t, words[name], most, name)
+	}
+}
+
+func TestEveryGuideHasALink(t *testing.T) {
+	all := files(t, ".md")
+	linked := map[string]bool{}
+	for page, text := range all {
+		for _, link := range links(text) {
+			target, _, _ := strings.Cut(link, "#")
+			linked[path.Join(path.Dir(page), target)] = true
+		}
+	}
+
+	for page := range all {
+		if strings.HasPrefix(page, "docs/") {
+			assert.True(t, linked[page], "no page links to %s", page)
+		}
+	}
+}
