@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/bench/performance"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/releases"
@@ -30,7 +31,7 @@ var (
 	healthySpan = flag.Duration("healthy-span", fullHealthySpan, "how long healthy software and harmed workloads run; a warning needs about 17 minutes")
 	recordTo    = flag.String("record", "", "instead of the scenarios, record both nodes' scrapes for the dashboards' tests into this `directory`")
 	tapesTo     = flag.String("tapes", "", "`directory` for the kernel data of healthy software and harmed workloads, which internal/tools/recorded replays")
-	publishes   = flag.Bool("results", false, "write the results into "+harmedPage+" and "+healthyPage)
+	publishes   = flag.Bool("results", false, "write the results into "+performance.Page)
 	failedTo    = flag.String("failed", "", "`file` to write the failed scenarios to, as a make variable")
 
 	root, _  = filepath.Abs("../../..")
