@@ -51,7 +51,9 @@ func playRules(t *testing.T, end time.Duration, expose func(*simulation), ownFil
 func TestReadmeQueryAndAlert(t *testing.T) {
 	const heading, end = "Who is harmed?", 25 * minute
 	s := playRules(t, end, func(s *simulation) {
-		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
+		harmed := replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}
+		s.scrape(harmed, minute)
+		s.set("max_delay_seconds", 0.05, harmed.labels("workload", harmed.workload, "workload_kind", harmed.kind)...)
 		s.scrape(replica{kind: "Deployment", workload: "calm", pod: "calm-0", serves: true}, minute)
 	})
 

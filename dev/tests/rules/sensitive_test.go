@@ -53,7 +53,7 @@ func TestOnlyAnnotatedWorkloadsGetAnAlertWithoutAServer(t *testing.T) {
 		"saturated":        {gauges{"cpu_saturated": 1}, "Container app kept using its whole CPU quota. The cause"},
 		"overloaded":       {gauges{"requests_rare_delay_seconds": 1.1, "cpu_throttle_queue_seconds": 3}, "Container app had work queued for about 3s."},
 		"one-slow-request": {gauges{"requests_rare_delay_seconds": 1.1, "requests_rare_delay_harmless": 1}, ""},
-		"short-delay":      {gauges{"requests_rare_delay_seconds": 0.02}, ""},
+		"short-delay":      {gauges{"requests_rare_delay_seconds": 0.02, "requests_rare_delay_harmless": 1}, ""},
 		"short-queue":      {gauges{"cpu_throttle_queue_seconds": 0.01, "cpu_saturated": 0}, ""},
 		"ample":            {nil, ""},
 	}

@@ -65,7 +65,7 @@ func (e *env) alertedDelay(t T, workload string) float64 {
 // overviewImpact returns a workload's cell in the Overview's column Impact.
 func (e *env) overviewImpact(t T, workload string) string {
 	query, mappings := readImpactColumn(t)
-	rows := instant(t, e.Prometheus, strings.NewReplacer("$cluster", "", "$namespace", e.Namespace, "$workload", workload).Replace(query))
+	rows := instant(t, e.Prometheus, strings.NewReplacer("$cluster", "", "$namespace", e.Namespace, "$workload", workload, "$team", ".*").Replace(query))
 
 	for _, row := range rows {
 		if string(row.Metric["workload"]) == workload {
@@ -137,5 +137,5 @@ func (p overviewPanel) mappingsOf(t T, column string) (mappings []valueMapping) 
 func TestImpactColumnIsReadable(t *testing.T) {
 	query, mappings := readImpactColumn(t)
 	assert.NotEmpty(t, mappings)
-	assert.Subset(t, []string{"$cluster", "$namespace", "$workload"}, regexp.MustCompile(`\$[a-z_{]+`).FindAllString(query, -1))
+	assert.Subset(t, []string{"$cluster", "$namespace", "$team", "$workload"}, regexp.MustCompile(`\$[a-z_{]+`).FindAllString(query, -1))
 }

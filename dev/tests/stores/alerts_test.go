@@ -21,11 +21,12 @@ const minutes = 100
 type incident struct {
 	throttled, delayed, starved, oomKills, staleFindings bool
 	losesDatagrams                                       bool
-	restarts                                             []int // minutes
-	rollout                                              bool  // new pods replace the pods halfway through
-	cronJob                                              bool  // each pod runs for two of three minutes
-	podLevel                                             bool  // the container inherits the limit
-	sidecar                                              bool  // a second container has the same problems
+	restarts                                             []int  // minutes
+	rollout                                              bool   // new pods replace the pods halfway through
+	cronJob                                              bool   // each pod runs for two of three minutes
+	podLevel                                             bool   // the container inherits the limit
+	sidecar                                              bool   // a second container has the same problems
+	team                                                 string // the pods' label
 }
 
 func (in incident) series(cluster string) string {
@@ -78,7 +79,7 @@ func (in incident) series(cluster string) string {
 			}
 		}
 		for _, row := range rows {
-			add("container_info", row+fmt.Sprintf(`,workload="web",workload_kind=%q`, kind), values(1, 0))
+			add("container_info", row+fmt.Sprintf(`,workload="web",workload_kind=%q,pod_team=%q`, kind, in.team), values(1, 0))
 			add("cpu_limit_cores", row, values(0.5, 0))
 			add("cpu_reported_cores", row, values(0.2, 0))
 			add("cpu_usage_seconds_total", row, values(0, 12))
@@ -130,6 +131,7 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		"healthy":    {},
 		"throttled":  {incident{throttled: true}, low},
 		"delayed":    {incident{throttled: true, delayed: true}, harmful},
+		"team":       {incident{throttled: true, delayed: true, rollout: true, team: "payments"}, harmful + " payments"},
 		"datagrams":  {incident{throttled: true, losesDatagrams: true}, harmful},
 		"rollout":    {incident{throttled: true, delayed: true, restarts: []int{20}, rollout: true}, harmful},
 		"starved":    {incident{starved: true}, "KernelGossipWaitingForCPU warning"},
@@ -161,7 +163,7 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		got := map[string][]string{}
 		for _, a := range s.query(t, `count_over_time(ALERTS{alertstate="firing",alertname!="KernelGossipMetricsLie"}[1d])`) {
 			cluster := string(a.Metric["cluster"])
-			got[cluster] = append(got[cluster], fmt.Sprint(a.Metric["alertname"], " ", a.Metric["severity"]))
+			got[cluster] = append(got[cluster], strings.TrimSpace(fmt.Sprintln(a.Metric["alertname"], a.Metric["severity"], a.Metric["team"])))
 		}
 		assert.Equal(t, want, got, name)
 

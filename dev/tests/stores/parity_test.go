@@ -82,7 +82,7 @@ func checkDashboards(t *testing.T, s store, r play.Recording) {
 	names, err := fs.Glob(dashboards.Files(), dashboards.Pattern)
 	require.NoError(t, err)
 	require.NotEmpty(t, names)
-	values := map[string]string{"cluster": "", "instance": ".*", "pod": ".*", "container": "app", "namespace": "shop", "workload_kind": "Deployment", "workload": "checkout"}
+	values := map[string]string{"cluster": "", "instance": ".*", "team": ".*", "pod": ".*", "container": "app", "namespace": "shop", "workload_kind": "Deployment", "workload": "checkout"}
 	for _, name := range names {
 		text, err := fs.ReadFile(dashboards.Files(), name)
 		require.NoError(t, err)
