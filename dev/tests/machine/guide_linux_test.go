@@ -136,7 +136,7 @@ func (m *machine) testMetrics(t *testing.T) {
 	m.run(t, `retry query 'kernel_gossip_syscalls_total{syscall="clone"}'`)
 
 	m.run(t, `systemd-run --unit=busy --property=CPUQuota=10% sh -c 'while :; do :; done'
-		throttled='kernel_gossip_cpu_throttled_periods_total{workload="/system.slice/busy.service"}'
+		throttled='kernel_gossip_cpu_throttled_periods_total{container="/system.slice/busy.service"}'
 		retry query "$throttled > 0"
 		systemctl kill --signal=STOP busy
 		equals_kernel() { query "$throttled == $(cpu_stat /system.slice/busy.service nr_throttled)"; }
