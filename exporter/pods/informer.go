@@ -187,15 +187,13 @@ func (i *Informer) handleUpdate(old, obj any) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 
-	// If a pod was deleted and recreated, the watch may have missed both events. The new pod then
-	// arrives as an update with a different UID.
-	if oldPod, ok := old.(*cachedPod); ok && oldPod.UID != pod.UID {
-		i.markDeleted(string(oldPod.UID))
+	// Containers that the pod no longer lists must expire. So mark all of its entries as deleted, and then
+	// replace the entries that still exist. If the watch missed a pod's deletion and its recreation, the old
+	// pod has a different UID.
+	if oldPod, ok := old.(*cachedPod); ok {
+		i.markDeleted(oldPod)
 	}
 
-	// Containers that the pod no longer lists must expire. So mark all of its entries as deleted, and then
-	// replace the entries that still exist.
-	i.markDeleted(pod.podEntry.PodUID)
 	i.entries[pod.podEntry.PodUID] = pod.podEntry
 	if pod.staticHash != "" { // the cgroup path of a static pod has this hash instead of the UID
 		i.entries[staticKey(pod.staticHash)] = pod.podEntry
@@ -213,15 +211,22 @@ func (i *Informer) handleDelete(obj any) {
 	if pod, ok := obj.(*cachedPod); ok {
 		i.mu.Lock()
 		defer i.mu.Unlock()
-		i.markDeleted(string(pod.UID))
+		i.markDeleted(pod)
 	}
 }
 
 // markDeleted marks all entries of the pod as deleted. They expire after keepDeleted.
-func (i *Informer) markDeleted(uid string) {
+func (i *Informer) markDeleted(pod *cachedPod) {
+	uid := pod.podEntry.PodUID
+	keys := []string{uid, staticKey(pod.staticHash)}
+	for _, c := range pod.containers {
+		keys = append(keys, c.ContainerID)
+	}
+
 	now := time.Now()
-	for key, e := range i.entries {
-		if e.PodUID == uid && e.deletedAt.IsZero() {
+	for _, key := range keys {
+		// A static pod's successor may already have the same hash.
+		if e, exists := i.entries[key]; exists && e.PodUID == uid && e.deletedAt.IsZero() {
 			e.deletedAt = now
 			i.entries[key] = e
 		}
