@@ -118,7 +118,7 @@ exporter:
   # docs/overhead.md says when to raise these values.
   # There is no CPU limit, because a throttled exporter would miss data.
   resources:
-    requests: {cpu: 50m, memory: 144Mi}
+    requests: {cpu: 50m, memory: 176Mi}
     limits: {memory: 384Mi}
   # GOMEMLIMIT. Keep it below resources.limits.memory, which must also cover the BPF maps.
   goMemLimit: 128MiB

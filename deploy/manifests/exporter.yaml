@@ -82,7 +82,7 @@ spec:
               memory: 384Mi
             requests:
               cpu: 50m
-              memory: 144Mi
+              memory: 176Mi
           securityContext:
             # The exporter runs as root because Kubernetes gives added capabilities only to root.
             runAsUser: 0
