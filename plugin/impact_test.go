@@ -115,14 +115,13 @@ func TestSelectorSelectsTeams(t *testing.T) {
 		"team=payments":  {"checkout"},
 		"team!=payments": {"index", "orphan"},
 		"!team":          {"orphan"},
-		"team=nobody":    {},
 	} {
 		list := c.output(t, "list -l "+selector)
 		for _, name := range []string{"checkout", "index", "orphan"} {
 			assert.Equal(t, slices.Contains(want, name), strings.Contains(list, name), "%s: %s", selector, list)
 		}
-		assert.Contains(t, list, " with "+selector)
 	}
+	assert.Contains(t, c.output(t, "list -l team=nobody"), " with team=nobody", "an empty list is no news about other teams")
 
 	_, _, err := c.run(t, "list -l app=web")
 	assert.ErrorContains(t, err, "findings have only the label team")

@@ -8,10 +8,12 @@ import (
 )
 
 func TestParseThreshold(t *testing.T) {
-	for text, want := range map[string]float64{"200ms": 0.2, " 200 ms\n": 0.2, "200MS": 0.2, "1.5s": 1.5, "10ms": 0.01, "2m": 120, "1\u00a0s": 1} {
-		got, err := ParseThreshold(text)
-		require.NoError(t, err, text)
-		assert.Equal(t, Threshold{MaxSeconds: want, IsStated: true}, got, text)
+	for want, spellings := range map[float64][]string{0.2: {"200ms", " 200 ms\n", "200MS"}, 1.5: {"1.5s"}, 0.01: {"10ms"}, 120: {"2m"}, 1: {"1\u00a0s"}} {
+		for _, text := range spellings {
+			got, err := ParseThreshold(text)
+			require.NoError(t, err, text)
+			assert.Equal(t, Threshold{MaxSeconds: want, IsStated: true}, got, text)
+		}
 	}
 
 	for text, want := range map[string]string{
