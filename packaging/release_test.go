@@ -55,11 +55,11 @@ func (c checkout) mustRun(t *testing.T, script string) string {
 
 func TestReleaseNotesAreTheChangelogEntry(t *testing.T) {
 	c := newCheckout(t)
-	c.mustRun(t, `printf '\n## 0.0.9 / 2020-01-01\n\n* [BUGFIX] An older entry.\n' >>CHANGELOG.md`)
+	c.mustRun(t, `printf '\n## 0.0.9 / 2020-01-01\n\n- An older entry.\n' >>CHANGELOG.md`)
 
 	for _, tag := range []string{"$TAG", "$TAG-rc.1"} {
 		notes := c.mustRun(t, "packaging/check-tag $REPOSITORY "+tag)
-		assert.Contains(t, notes, "* [")
+		assert.Contains(t, notes, "### Upgrading")
 		assert.NotContains(t, notes, "An older entry")
 	}
 }
