@@ -18,7 +18,7 @@ import (
 // The bounds of the maps' memory, as docs/failures.md states them.
 const (
 	fixedMiB        = 23.5 // without the ring buffer
-	preallocatedMiB = 8    // more before Linux 6.4
+	preallocatedMiB = 7.5  // more before Linux 6.4
 	perCPUMiB       = 0.33
 )
 
