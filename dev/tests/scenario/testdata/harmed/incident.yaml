@@ -45,9 +45,7 @@
     - args: ["exec taskset -c 0 python3 -m gunicorn --threads 2 --bind :8080 --chdir /code wsgi"]
       resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {cpu: 25m, memory: 1Gi}}
 
-# Its limit does no harm, but it waits for the other CPU, which all remaining programs share.
 - name: ample-gunicorn
-  harmedBy: neighbors
   containers:
     - args: ["exec python3 -m gunicorn --threads 2 --bind :8080 --chdir /code wsgi"]
       resources: {requests: {cpu: 200m, memory: 64Mi}, limits: {cpu: 1, memory: 1Gi}}
