@@ -33,5 +33,6 @@ func testShortOutage(t *testing.T, e *env) {
 	r.endObservation(t, begins, last, g)
 
 	assert.Contains(t, payments.listWarned(), "collapsed")
-	assert.Subset(t, []string{"outage", "strict", "collapsed"}, g.firedFor(t, ourWarnings))
+	assert.Subset(t, []string{"outage", "strict", "collapsed"}, g.firedFor(t, named(harmfulAlert)))
+	assert.Subset(t, []string{"outage", "strict", "collapsed", "ample-gunicorn"}, g.firedFor(t, ourWarnings))
 }

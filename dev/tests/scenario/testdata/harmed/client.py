@@ -278,6 +278,7 @@ LOADS = {
         ("strict", every(1.013), get("/?90")),
         ("ample-strict", every(1.013), get("/?90")),
         ("collapsed", at_random(14), get("/", reuse=False)),
+        ("long-polls", at_random(2), get("/", reuse=False)),
         ("ample-gunicorn", at_random(14), get("/", reuse=False)),
     ],
     "prefork": [

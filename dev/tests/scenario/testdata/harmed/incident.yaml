@@ -18,7 +18,7 @@
     - args: [exec python3 -S /code/app.py]
       resources: {requests: {cpu: 200m, memory: 64Mi}, limits: {cpu: 200m, memory: 1Gi}}
 
-# The neighbor keeps the first CPU busy. The strict server and the collapsed server share that CPU with it.
+# The neighbor keeps the first CPU busy. The strict server, the collapsed server and its twin share that CPU with it.
 - name: neighbor
   containers:
     - args: [exec stress-ng --temp-path /tmp --cpu 1 --taskset 0 --timeout 30m]
@@ -45,7 +45,16 @@
     - args: ["exec taskset -c 0 python3 -m gunicorn --threads 2 --bind :8080 --chdir /code wsgi"]
       resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {cpu: 25m, memory: 1Gi}}
 
+# The same server, CPU and limit. Its responses take about as long, but on purpose.
+- name: long-polls
+  containers:
+    - args: ["exec taskset -c 0 python3 -m gunicorn --threads 32 --bind :8080 --chdir /code polls"]
+      resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {cpu: 25m, memory: 1Gi}}
+
+# Its limit does no harm, but all programs that are not pinned share the second CPU with it. Without them, its client's
+# median is 7 ms, and the slowest 1% take 14 ms.
 - name: ample-gunicorn
+  harmedBy: neighbors
   containers:
     - args: ["exec python3 -m gunicorn --threads 2 --bind :8080 --chdir /code wsgi"]
       resources: {requests: {cpu: 200m, memory: 64Mi}, limits: {cpu: 1, memory: 1Gi}}
