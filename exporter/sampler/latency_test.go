@@ -203,3 +203,28 @@ func TestHarmOfEveryMinuteDoesNotBlink(t *testing.T) {
 	}
 	assert.False(t, s.serve(t, 50, traffic{measured: 10}).RequestsHarmed)
 }
+
+// A collapsed server's requests wait for so long that they look like long polls.
+func TestHeldResponsesContinueHarmOnlyDuringSaturation(t *testing.T) {
+	const interval = 80 * time.Millisecond
+	overloaded := traffic{measured: 10, delay: 3 * time.Second, interval: interval, morePeriods: 9}
+	heldAndSaturated := traffic{skipped: 10, held: 10, interval: interval, morePeriods: 9}
+	held := traffic{skipped: 10, held: 10, interval: interval}
+
+	for name, c := range map[string]struct {
+		first, then traffic
+		isHarmed    bool
+	}{
+		"an overloaded server collapses":             {overloaded, heldAndSaturated, true},
+		"an overload ends, and long polls remain":    {overloaded, held, false},
+		"long polls run beside a busy worker thread": {heldAndSaturated, heldAndSaturated, false},
+	} {
+		s := startServer("Deployment", time.Hour, 0)
+		s.serve(t, 120, c.first)
+		s.serve(t, 15*60, c.then)
+
+		for second := range 120 {
+			require.Equal(t, c.isHarmed, s.serve(t, 1, c.then).RequestsHarmed, "%s, second %d", name, second)
+		}
+	}
+}
