@@ -48,6 +48,14 @@ type Signal struct {
 	LatencySensitive bool
 }
 
+// Verdict returns nil unless the signal comes from an exporter, and is about throttling.
+func (s Signal) Verdict() *Verdict {
+	if s.CPU == nil || s.Type != TypeCPUThrottle {
+		return nil
+	}
+	return s.CPU.Verdict
+}
+
 // Operator is the Reporter of signals that the operator has collected itself.
 const Operator = "kernel-gossip-operator"
 

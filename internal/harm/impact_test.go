@@ -13,10 +13,10 @@ import (
 )
 
 func TestOneBadMinuteDoesNotMakeASmallShareHarmful(t *testing.T) {
-	last := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 1.5}
+	const wasDelayed = true
 	requests := &v1alpha1.Requests{PerSecond: 1, SlowestSeconds: new(2.0), SlowestThrottledSeconds: new(0.04)}
 
-	got := ofThrottling(owner.Ref{}, DelayEvidence(&v1alpha1.Evidence{Requests: requests}), last)
+	got := OfThrottling(owner.Ref{}, &v1alpha1.Evidence{Requests: requests}, wasDelayed)
 	assert.Equal(t, v1alpha1.ImpactNoMeasuredHarm, got.Type)
 }
 

@@ -38,7 +38,11 @@ func IsAffected(r v1alpha1.Replica) bool { return Matters(r.Impact) || excessThr
 
 // IsPodAffected is like IsAffected for a pod's finding about its throttling or its restart.
 func IsPodAffected(k *v1alpha1.KernelWhisper) bool {
-	return IsAffected(v1alpha1.Replica{Impact: OfPod(k), ThrottlePercentage: k.Spec.Evidence.ThrottlePercentage})
+	current := v1alpha1.Replica{ThrottlePercentage: k.Spec.Evidence.ThrottlePercentage}
+	if shown := OfFinding(k); !IsPast(shown) {
+		current.Impact = shown
+	}
+	return IsAffected(current)
 }
 
 func harmOf(r v1alpha1.Replica) *v1alpha1.Impact {

@@ -8,11 +8,11 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 )
 
-// ThrottlingOfPod converts a pod's finding. The finding's own severity counts as the previous one.
-func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec) Throttling {
+// ThrottlingOfPod converts a pod's finding and the impact of its CPU limit. The finding's own severity counts as the previous one.
+func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec, ofLimit *v1alpha1.Impact) Throttling {
 	e := spec.Evidence
 	t := Throttling{
-		Impact:          impactOfLimit(e),
+		Impact:          ofLimit,
 		Percent:         ptr.Deref(e.ThrottlePercentage, 0),
 		ReportedPercent: e.ReportedPercent,
 		UsedCores:       cmp.Or(e.ActualCPUCores, e.ReportedCPUCores),
@@ -26,16 +26,4 @@ func ThrottlingOfPod(spec v1alpha1.KernelWhisperSpec) Throttling {
 	}
 
 	return t
-}
-
-// impactOfLimit uses the lower thresholds for harm that continues, because the exporter's verdict ends the harm.
-func impactOfLimit(e v1alpha1.Evidence) *v1alpha1.Impact {
-	// The finding about a user's alert also has the values of other causes.
-	e.Values = nil
-
-	var pod v1alpha1.KernelWhisper
-	pod.Spec.Evidence = e
-	pod.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests}
-
-	return OfPod(&pod)
 }

@@ -13,12 +13,19 @@ import (
 
 type podEvidence = v1alpha1.Evidence
 
+// throttlingIn converts a finding without a verdict.
+func throttlingIn(spec v1alpha1.KernelWhisperSpec) Throttling {
+	const wasDelayed = true
+	k := v1alpha1.KernelWhisper{Spec: spec}
+	return ThrottlingOfPod(spec, OfThrottling(k.Ref(), &spec.Evidence, wasDelayed))
+}
+
 func measured(e podEvidence) Throttling {
-	return ThrottlingOfPod(v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Workload: "deployment/web", Evidence: e})
+	return throttlingIn(v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Workload: "deployment/web", Evidence: e})
 }
 
 func fromPixie(e podEvidence) Throttling {
-	return ThrottlingOfPod(v1alpha1.KernelWhisperSpec{Source: "pixie", Evidence: e})
+	return throttlingIn(v1alpha1.KernelWhisperSpec{Source: "pixie", Evidence: e})
 }
 
 // throttledPod returns a minute at a limit of 100m.
@@ -118,7 +125,7 @@ func TestOnlyHarmIsAboveInfo(t *testing.T) {
 	} {
 		spec := v1alpha1.KernelWhisperSpec{Source: c.source, Workload: c.workload, Evidence: throttledPod(86, 0.09, 30)}
 		c.change(&spec.Evidence)
-		assert.Equal(t, c.want, ThrottlingOfPod(spec).Severity(), name)
+		assert.Equal(t, c.want, throttlingIn(spec).Severity(), name)
 	}
 }
 
@@ -144,7 +151,7 @@ func TestNoiseAtAThresholdChangesTheSeverityOnce(t *testing.T) {
 		var got []v1alpha1.Severity
 		for _, e := range []podEvidence{c.below, c.above, c.below, c.farBelow} {
 			spec.Evidence = e
-			spec.Severity = ThrottlingOfPod(spec).Severity()
+			spec.Severity = throttlingIn(spec).Severity()
 			got = append(got, spec.Severity)
 		}
 		assert.Equal(t, []v1alpha1.Severity{c.low, c.high, c.high, c.low}, got, name)
@@ -220,6 +227,6 @@ func TestAnExporterWithoutProbesCannotRuleOutHarm(t *testing.T) {
 		spec := v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Evidence: throttledPod(60, 0.09, 30)}
 		spec.Evidence.HarmUnknown = harmUnknown
 
-		assert.Equal(t, want, ThrottlingOfPod(spec).Severity())
+		assert.Equal(t, want, throttlingIn(spec).Severity())
 	}
 }

@@ -26,6 +26,14 @@ func OfVerdict(v *event.Verdict, at time.Time) *v1alpha1.Impact {
 	return shown
 }
 
+// OfFinding returns the impact of a pod's active finding. A user's own finding stores none until the operator analyzes it.
+func OfFinding(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
+	if k.Status.Impact != nil {
+		return k.Status.Impact
+	}
+	return OfPod(k)
+}
+
 // CurrentOrPeak returns what the CPU limit costs now, or else the harm that has ended. Both may be nil.
 func CurrentOrPeak(current, peak *v1alpha1.Impact) *v1alpha1.Impact {
 	if peak == nil || IsCurrentCost(current) {

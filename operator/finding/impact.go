@@ -15,19 +15,11 @@ import (
 // A finding stores the exporter's verdict as its impact. It keeps the worst harm as its peak, because an exporter forgets
 // that harm when it restarts.
 
-// verdictOf returns nil unless a signal comes from an exporter, and is about throttling.
-func verdictOf(s event.Signal) *event.Verdict {
-	if s.CPU == nil || s.Type != event.TypeCPUThrottle {
-		return nil
-	}
-	return s.CPU.Verdict
-}
-
 // takeImpact stores the impact of a signal whose evidence the finding has just taken.
-func takeImpact(w *v1alpha1.KernelWhisper, s event.Signal) {
-	current := harm.OfPod(w)
-	if v := verdictOf(s); v != nil {
-		current = cmp.Or(harm.FromEvent(v.OfLimit), harm.None())
+func takeImpact(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
+	current := f.OfLimit
+	if current == nil {
+		current = harm.OfPod(w)
 	}
 
 	if s.Type == event.TypeCPUThrottle {
@@ -51,7 +43,7 @@ func showImpact(w *v1alpha1.KernelWhisper, i *v1alpha1.Impact) {
 
 // raisePeak ignores the exporter's peak until the finding has shown harm, because that peak can be an outlier in a fleet.
 func raisePeak(st *v1alpha1.KernelWhisperStatus, current *v1alpha1.Impact, s event.Signal) {
-	reported := harm.PeakOf(verdictOf(s), s.Timestamp)
+	reported := harm.PeakOf(s.Verdict(), s.Timestamp)
 	switch {
 	case harm.IsHarm(current):
 		reported = cmp.Or(reported, harm.EndedAt(current, s.Timestamp))
@@ -88,7 +80,7 @@ const maxEarlyAge = 10 * time.Minute
 
 // isPremature reports whether a restarted exporter would replace a result before it has a new one.
 func isPremature(w *v1alpha1.KernelWhisper, s event.Signal) bool {
-	v := verdictOf(s)
+	v := s.Verdict()
 	e := &w.Spec.Evidence
 	hasLiveResult := w.Spec.Source == v1alpha1.SourceEBPF && w.Status.Phase == v1alpha1.Active && s.Timestamp.Sub(w.Spec.DetectedAt.Time) < maxEarlyAge
 	if v == nil || !v.IsEarly || !hasLiveResult || !event.SameLimit(ptr.Deref(e.CPULimitCores, 0), ptr.Deref(s.CPU.CPULimit, 0)) {

@@ -397,7 +397,7 @@ func setEvidence(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
 
 	w.Status.Recommendations = a.Recommendations
 	w.Status.Reporter = s.Reporter
-	takeImpact(w, s)
+	takeImpact(w, s, f)
 	setColumns(w)
 }
 

@@ -46,7 +46,7 @@ func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
 // workload's finding.
 func (s *Summary) isOverruledBy(k *v1alpha1.KernelWhisper) bool {
 	w := s.Workload
-	onlyStartsSlowly := k.Spec.Evidence.Starting && !harm.IsHarm(impactOf(k))
+	onlyStartsSlowly := k.Spec.Evidence.Starting && !harm.IsHarm(harm.OfFinding(k))
 
 	switch {
 	case w == nil:
@@ -109,7 +109,7 @@ func compareAdvice(a, b *v1alpha1.KernelWhisper) int {
 func replicaOf(k *v1alpha1.KernelWhisper) v1alpha1.Replica {
 	e := &k.Spec.Evidence
 	return v1alpha1.Replica{
-		Impact:             impactOf(k),
+		Impact:             harm.OfFinding(k),
 		ThrottlePercentage: e.ThrottlePercentage,
 		Performance:        harm.PerformanceOfPod(e),
 	}

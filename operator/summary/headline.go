@@ -94,7 +94,7 @@ func (s *Summary) statesDelay() bool {
 		return harm.HasDelay(i) || harm.TypeOf(i) == v1alpha1.ImpactSlowerBatch
 	}
 	podIsDelayed := func(k *v1alpha1.KernelWhisper) bool {
-		return isDelayed(impactOf(k)) || ptr.Deref(k.Spec.Evidence.ThrottledRequestSeconds, 0) >= delay.MinStatedSeconds
+		return isDelayed(harm.OfFinding(k)) || ptr.Deref(k.Spec.Evidence.ThrottledRequestSeconds, 0) >= delay.MinStatedSeconds
 	}
 	problemIsDelayed := func(p Problem) bool { return isDelayed(p.Impact) }
 

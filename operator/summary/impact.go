@@ -14,14 +14,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
 
-// impactOf returns the impact of a pod's active finding. A user's own finding has none until the operator analyzes it.
-func impactOf(k *v1alpha1.KernelWhisper) *v1alpha1.Impact {
-	if k.Status.Impact != nil {
-		return k.Status.Impact
-	}
-	return harm.OfPod(k)
-}
-
 // impactOfLimit returns the impact of the workload's finding. If that finding shows no harm now, the pods
 // count too, because it leaves out pods that are starting. pod is nil unless the impact is from a pod's finding.
 func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact, pod *v1alpha1.KernelWhisper) {
@@ -41,12 +33,12 @@ func (s *Summary) impactOfLimit() (worst *v1alpha1.Impact, pod *v1alpha1.KernelW
 	for _, k := range s.activeFindings(Throttling) {
 		isEquallyTrusted := k.Spec.Unverified == s.Unverified
 		// Every new pod is throttled if the start is slow, and the workload's times are those of its row.
-		repeatsStart := harm.TypeOf(worst) == v1alpha1.ImpactSlowerStart && k.Spec.Evidence.Starting && !harm.Matters(impactOf(k))
-		repeatsQueue := workloadQueues && !harm.IsHarm(impactOf(k))
-		repeatsRareDelay := workloadHasRareDelay && harm.HasRareRequests(impactOf(k))
+		repeatsStart := harm.TypeOf(worst) == v1alpha1.ImpactSlowerStart && k.Spec.Evidence.Starting && !harm.Matters(harm.OfFinding(k))
+		repeatsQueue := workloadQueues && !harm.IsHarm(harm.OfFinding(k))
+		repeatsRareDelay := workloadHasRareDelay && harm.HasRareRequests(harm.OfFinding(k))
 		counts := s.hasCurrentLimit(k) && isEquallyTrusted && !repeatsStart && !repeatsQueue && !repeatsRareDelay
-		if counts && harm.Precedes(impactOf(k), worst) {
-			worst = impactOf(k)
+		if counts && harm.Precedes(harm.OfFinding(k), worst) {
+			worst = harm.OfFinding(k)
 			pod = k
 		}
 	}
@@ -84,7 +76,7 @@ func (s *Summary) takeOtherHarm(all []*v1alpha1.KernelWhisper) {
 	for _, k := range all {
 		isAboutPod := s.Kind != "Pod" || s.Name == k.Spec.PodName
 		isAboutContainer := isAboutPod && (k.Spec.ContainerName == "" || s.Concerns(k.Spec.ContainerName))
-		if isAboutContainer && TypeOf(k) == "" && k.Status.Phase == v1alpha1.Active && harm.IsHarm(impactOf(k)) {
+		if isAboutContainer && TypeOf(k) == "" && k.Status.Phase == v1alpha1.Active && harm.IsHarm(harm.OfFinding(k)) {
 			s.otherHarm = append(s.otherHarm, k)
 		}
 	}
@@ -197,7 +189,7 @@ func (s *Summary) rankProblems() Rank {
 		all = append(all, rankOf(p.Impact, p.Unverified || crashesByItself))
 	}
 	for _, k := range s.otherHarm {
-		all = append(all, rankOf(impactOf(k), k.Spec.Unverified))
+		all = append(all, rankOf(harm.OfFinding(k), k.Spec.Unverified))
 	}
 
 	r := worstRank(all)
@@ -220,7 +212,7 @@ func RankOf(w *Workload) Rank {
 		case k.Spec.SignalType == event.TypeSecurityEvent && k.Spec.Severity == advice.Critical:
 			all = append(all, Rank{tier: notable})
 		default:
-			all = append(all, rankOf(impactOf(k), k.Spec.Unverified))
+			all = append(all, rankOf(harm.OfFinding(k), k.Spec.Unverified))
 		}
 	}
 

@@ -57,7 +57,7 @@ func TypeOf(k *v1alpha1.KernelWhisper) Type {
 	case Throttling, Restart, Waiting, Memory:
 		return t
 	case Connections:
-		if k.Status.Phase == v1alpha1.Active && harm.IsHarm(impactOf(k)) {
+		if k.Status.Phase == v1alpha1.Active && harm.IsHarm(harm.OfFinding(k)) {
 			return t
 		}
 	case event.TypeAlert:
@@ -214,7 +214,7 @@ func (s *Summary) problemOf(t Type, found []*v1alpha1.KernelWhisper) Problem {
 	for i, k := range found {
 		p := Problem{
 			Type:            t,
-			Impact:          impactOf(k),
+			Impact:          harm.OfFinding(k),
 			Severity:        k.Spec.Severity,
 			Unverified:      k.Spec.Unverified,
 			Recommendations: k.Status.Recommendations,

@@ -77,7 +77,7 @@ func orderOf(k *v1alpha1.KernelWhisper) harm.Order {
 		return harm.Order{}
 	}
 	return harm.Order{
-		Impact:             impactOf(k),
+		Impact:             harm.OfFinding(k),
 		Urgency:            slices.Index([]v1alpha1.Severity{advice.Info, advice.Warning, advice.Critical}, k.Spec.Severity),
 		ThrottlePercentage: ptr.Deref(k.Spec.Evidence.ThrottlePercentage, 0),
 	}
