@@ -11,7 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
 )
 
-// The recorded outage lasts from minute 3 to minute 13.
+// The recorded outage lasts from minute 3 to minute 13, which is from 14:10 to 14:20 UTC.
 func TestAnIncidentBeginsEndsAndIsRemembered(t *testing.T) {
 	t.Parallel()
 	tape := readTape(t, "incident")
@@ -47,12 +47,12 @@ func TestAnIncidentBeginsEndsAndIsRemembered(t *testing.T) {
 		assert.Greater(t, time.Since(end), 59*time.Minute)
 		assert.Equal(t, []change{{4, current}, {15, silent}}, changes["the metric"])
 		assert.Equal(t, []change{{4, current}, {74, silent}}, changes["the limit"])
-		assert.Equal(t, []change{{7, current}, {26, silent}}, changes["the alert"])
+		assert.Equal(t, []change{{8, current}, {26, silent}}, changes["the alert"])
 
 		assert.Len(t, texts, 5)
 		for view, text := range texts {
 			assert.Equal(t, []change{{4, current}, {15, past}}, changes[view], view)
-			assert.Regexp(t, `\+1\.0s \(past\)|by 1\.0 s on Jan 8 at 11:[45]\d UTC`, text, "%s, an hour later", view)
+			assert.Regexp(t, `\+1\.0s \(past\)|by 1\.0 s on Jan 8 at 14:(1\d|20) UTC`, text, "%s, an hour later", view)
 		}
 	})
 }
