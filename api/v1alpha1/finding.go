@@ -108,12 +108,21 @@ func (r Recommendation) SetsCPULimit() bool {
 
 // WithPresent adds the measurement at the current limit to a predicted curve,
 // and sorts the curve by limit. The limit is in cores, and the share of
-// throttled periods is in percent.
+// throttled periods is in percent. The predictions come from an earlier
+// window, so it drops those that the measurement contradicts.
 func WithPresent(curve []CurvePoint, throttled, limit *float64) []CurvePoint {
 	if len(curve) == 0 {
 		return nil
 	}
-	return withPoint(curve, throttled, limit)
+
+	return slices.DeleteFunc(withPoint(curve, throttled, limit), func(p CurvePoint) bool {
+		if throttled == nil || limit == nil {
+			return false
+		}
+		lowerLooksBetter := p.LimitCores < *limit && p.ThrottlePercentage < *throttled
+		higherLooksWorse := p.LimitCores > *limit && p.ThrottlePercentage > *throttled
+		return lowerLooksBetter || higherLooksWorse
+	})
 }
 
 // WithPrediction adds the throttling that a recommendation predicts for its CPU
