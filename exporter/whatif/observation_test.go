@@ -71,7 +71,7 @@ func TestNeededIsTheShareThatReplayThrottles(t *testing.T) {
 			continue
 		}
 		known++
-		tr := grid(ps)
+		tr := gridInPod(ps, nil, nil)
 		demand, length, share := tr.demand(tr.arrivalRate(100e6), 200e6), 100e6, 0.0
 		for i := bucketOf(2); i > bucketOf(o.Mean); i-- {
 			quota := math.Exp2(Lowest+float64(i-1)/(1<<Schema)) * length
@@ -89,7 +89,7 @@ func TestProperties(t *testing.T) {
 			rnd := rand.New(rand.NewPCG(seed, 11))
 			ps := simulate(randomJobs(rnd, 30_000), 2, 10+rnd.Float64()*100, 30_000)
 			require.NotEmpty(t, ps)
-			tr, used, most := grid(ps), 0.0, 200e6
+			tr, used, most := gridInPod(ps, nil, nil), 0.0, 200e6
 			for _, s := range tr.slots {
 				used += s.used
 			}

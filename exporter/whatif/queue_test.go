@@ -42,7 +42,7 @@ func TestShortRequestsGetATightLimit(t *testing.T) {
 
 				laterRequests := shortRequests(seed+100, c.meanWork, c.usage, until)
 				throttledAt := func(cores float64) float64 {
-					periods := grid(simulate(laterRequests, c.cpus, cores*simPeriod, until))
+					periods := gridInPod(simulate(laterRequests, c.cpus, cores*simPeriod, until), nil, nil)
 					return ratio(periods.throttled, periods.countedPeriods)
 				}
 				assert.LessOrEqual(t, throttledAt(n.Recommended()), Target, "%v cores are too few", n.Recommended())

@@ -112,9 +112,6 @@ func serverEvidence(r *v1alpha1.Requests, boundSeconds *float64, maxDelaySeconds
 	}
 }
 
-// IsStreamed reports whether a measured delay misses later parts of the responses. r may be nil.
-func IsStreamed(r *v1alpha1.Requests) bool { return serverEvidence(r, nil, 0).IsStreamed() }
-
 func ofRestart(r evidence.Restart) *v1alpha1.Impact {
 	reason := cause.DiagnoseRestart(r).Cause
 	exitedCleanly := reason == cause.Exit && r.ExitCode.Is(0)

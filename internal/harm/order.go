@@ -6,8 +6,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 )
 
-// Order is the position of a row in the plugin's list, on both pages and in top. The dashboards follow [Compare]
-// with the record impact:rank. The zero value comes last.
+// Order is the position of a row in the plugin's list, on both pages and in top. The zero value comes last.
 type Order struct {
 	Impact *v1alpha1.Impact
 	// Urgency is higher for a more urgent finding. It is 0 for a row without a finding.

@@ -5,7 +5,6 @@ import (
 	"math"
 	"net"
 	"regexp"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -99,11 +98,6 @@ func LimitHint(cgroup string, millicores int64) string {
 
 // toPercent rounds up. 100% is one CPU.
 func toPercent(millicores int64) int64 { return (millicores + 9) / 10 }
-
-// IsBelow reports whether a cgroup is nested in the given parent, at any depth.
-func IsBelow(cgroup, parent string) bool {
-	return parent != "" && strings.HasPrefix(cgroup, parent+"/")
-}
 
 // IsLoopback reports whether a host is the local machine. Findings about its cgroups name no machine.
 func IsLoopback(host string) bool { return host == "localhost" || net.ParseIP(host).IsLoopback() }
