@@ -20,13 +20,14 @@ const costMemory = time.Hour
 // impactOfLimit returns nil if the limit hardly throttles the container.
 func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
 	added := c.HarmfulDelay()
-	found := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests}
 	ratio, _ := c.Throttling.Ratio()
 	hasCost := added.Seconds > 0 || c.ToleratedDelay().Seconds > 0 || c.KeepsQueuing || c.DroppedDatagramsPerSecond > 0
-
-	switch {
-	case ratio <= limit.Budget && !hasCost:
+	if ratio <= limit.Budget && !hasCost {
 		return nil
+	}
+
+	found := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests}
+	switch {
 	case c.Settings.AcceptsAnyThrottling():
 		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	case added.Seconds > 0:

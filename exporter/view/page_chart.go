@@ -55,8 +55,9 @@ func drawChart(points []point, limit *float64, now time.Time) chart {
 	xAt := func(t time.Time) float64 {
 		return chartWidth * min(max(1-now.Sub(t).Seconds()/trailLength.Seconds(), 0), 1)
 	}
-	left := func(p point) float64 { return xAt(p.at.Add(-p.length)) }
-	x := func(i int) float64 { return (left(points[i]) + xAt(points[i].at)) / 2 }
+	left := func(p point) float64 { return xAt(time.Unix(0, p.unixNano).Add(-p.length)) }
+	right := func(p point) float64 { return xAt(time.Unix(0, p.unixNano)) }
+	x := func(i int) float64 { return (left(points[i]) + right(points[i])) / 2 }
 
 	c.Used, c.Area = drawLine(points, x, func(p point) float64 { return y(p.usedCores) })
 	c.Reported, _ = drawLine(points, x, func(p point) float64 { return y(p.reportedCores) })
@@ -65,8 +66,8 @@ func drawChart(points []point, limit *float64, now time.Time) chart {
 	var throttledWidth float64
 	for _, p := range points {
 		if p.throttledShare > 0 {
-			drawBar(&bars, left(p), xAt(p.at), p.throttledShare)
-			throttledWidth += xAt(p.at) - left(p)
+			drawBar(&bars, left(p), right(p), p.throttledShare)
+			throttledWidth += right(p) - left(p)
 		}
 	}
 	c.Throttled = bars.String()

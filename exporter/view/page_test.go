@@ -378,6 +378,9 @@ func TestTrail(t *testing.T) {
 	c = drawChart(tr.pointsOf(1), nil, recreated.At)
 	assert.Equal(t, 1, strings.Count(c.Used, "M"), "the line ends before the gap")
 	assert.NotContains(t, c.Used+c.Area+c.Throttled+c.Reported, "NaN")
+
+	tr.observe(sample(2))
+	assert.Len(t, tr.pointsOf(1), 1, "the clock was set back")
 }
 
 func TestOneNamespace(t *testing.T) {

@@ -14,9 +14,10 @@ import (
 // trailLength is the time span of a sparkline.
 const trailLength = time.Minute
 
-// point holds a container's values between two samples. NaN means "not measured".
+// point holds a container's values between two samples. NaN means "not measured". It has no time.Time, whose pointer
+// would make the garbage collector scan every point.
 type point struct {
-	at             time.Time     // the later sample
+	unixNano       int64         // the later sample
 	length         time.Duration // A crowded machine delays samples.
 	usedCores      float64
 	throttledShare float64 // share of periods that were throttled, 0 to 1
@@ -37,6 +38,16 @@ type track struct {
 	points     []point // oldest first
 	last       cgroup.CPUStat
 	lastSeenIn *sampler.Snapshot // the last sample that included the container
+}
+
+// add drops the points that have left the trail. If the clock was set back, it drops all earlier points.
+func (tr *track) add(p point) {
+	first := slices.IndexFunc(tr.points, func(old point) bool { return time.Duration(p.unixNano-old.unixNano) < trailLength })
+	if first < 0 || tr.points[len(tr.points)-1].unixNano > p.unixNano {
+		first = len(tr.points)
+	}
+
+	tr.points = append(slices.Delete(tr.points, 0, first), p)
 }
 
 func newTrail() *trail {
@@ -60,9 +71,8 @@ func (t *trail) observe(snap *sampler.Snapshot) {
 			t.tracks[c.Group.ID] = tr
 		} else {
 			p := pointBetween(tr.last, *c.EffectiveCPU(), c)
-			p.at = snap.At
-			tr.points = slices.DeleteFunc(tr.points, func(old point) bool { return snap.At.Sub(old.at) >= trailLength })
-			tr.points = append(tr.points, p)
+			p.unixNano = snap.At.UnixNano()
+			tr.add(p)
 		}
 
 		tr.last = *c.EffectiveCPU()
