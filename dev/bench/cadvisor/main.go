@@ -10,12 +10,12 @@ import (
 	"os"
 	"time"
 
-	"github.com/google/cadvisor/cache/memory"
-	"github.com/google/cadvisor/container"
-	v2 "github.com/google/cadvisor/info/v2"
-	"github.com/google/cadvisor/manager"
-	"github.com/google/cadvisor/metrics"
-	"github.com/google/cadvisor/utils/sysfs"
+	"github.com/google/cadvisor/lib/cache/memory"
+	"github.com/google/cadvisor/lib/container"
+	"github.com/google/cadvisor/lib/manager"
+	"github.com/google/cadvisor/lib/metrics"
+	"github.com/google/cadvisor/lib/model"
+	"github.com/google/cadvisor/lib/utils/sysfs"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 	"k8s.io/utils/clock"
@@ -55,26 +55,26 @@ func fail(err error) {
 func run(listen, root string) error {
 	of := container.MetricSet{
 		container.CpuUsageMetrics: {}, container.MemoryUsageMetrics: {}, container.DiskIOMetrics: {},
-		container.NetworkUsageMetrics: {}, container.AppMetrics: {}, container.ProcessMetrics: {}, container.OOMMetrics: {},
+		container.NetworkUsageMetrics: {}, container.ProcessMetrics: {}, container.OOMMetrics: {},
 	}
 	if _, err := os.Stat("/sys/fs/cgroup/cpu.pressure"); err == nil {
 		of[container.PressureMetrics] = struct{}{}
 	}
 	interval, dynamic := dynamicAtMost, true
 	m, err := manager.New(memory.New(kept, nil), sysfs.NewRealSysFs(), manager.HousekeepingConfig{Interval: &interval, AllowDynamic: &dynamic},
-		of, http.DefaultClient, []string{root}, nil, "", 0)
+		of, []string{root}, nil, "", 0)
 	if err != nil {
 		return fmt.Errorf("making cAdvisor: %w", err)
 	}
 	if err := m.Start(); err != nil {
 		return fmt.Errorf("starting cAdvisor: %w", err)
 	}
-	served := container.MetricSet{container.CpuLoadMetrics: {}, container.DiskUsageMetrics: {}}
+	served := container.MetricSet{container.AppMetrics: {}, container.DiskUsageMetrics: {}}
 	for metric := range of {
 		served[metric] = struct{}{}
 	}
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(metrics.NewPrometheusCollector(m, nil, served, clock.RealClock{}, v2.RequestOptions{IdType: v2.TypeName, Count: 1, Recursive: true}))
+	registry.MustRegister(metrics.NewPrometheusCollector(m, nil, served, clock.RealClock{}, model.RequestOptions{IdType: model.TypeName, Count: 1, Recursive: true}))
 	http.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError}))
 	server := &http.Server{Addr: listen, ReadHeaderTimeout: 5 * time.Second}
 	return server.ListenAndServe()
