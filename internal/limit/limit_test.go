@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -114,5 +115,24 @@ func TestEstimate(t *testing.T) {
 		got, ok := c.counters.Estimate(c.cpus)
 		assert.Equal(t, c.want, got, name)
 		assert.Equal(t, c.want.Cores > 0, ok, name)
+	}
+}
+
+func TestIsBrief(t *testing.T) {
+	const tick = 4 * time.Millisecond
+	tests := []struct {
+		name      string
+		cores     float64
+		throttled time.Duration
+		want      bool
+	}{
+		{"a thread and its helper wait for one tick each", 1, 2 * tick, true},
+		{"a second thread has work", 1, 12 * time.Millisecond, false},
+		{"a fraction of a core is too little for one thread", 0.9, tick, false},
+		{"many CPUs hold more slices", 8, 4 * tick, true},
+		{"a ninth thread has work", 8, 25 * time.Millisecond, false},
+	}
+	for _, test := range tests {
+		assert.Equal(t, test.want, IsBrief(test.cores, test.throttled, Period), test.name)
 	}
 }

@@ -163,8 +163,11 @@ func (s *slowed) setLimit(t *testing.T) {
 		require.GreaterOrEqual(t, periods, 1500.0)
 	})
 	note(t, "%s: the finding is Resolved, and the pods are throttled in %.0f of %.0f periods, for a total of %.0f ms", command, throttled, periods, 1000*seconds)
-	isBrief := seconds < throttled*limit.BriefShare*limit.Period.Seconds() // Each load gets a whole number of cores.
-	assert.True(t, throttled/periods < limit.Budget || isBrief, s.name)
+	if throttled/periods >= limit.Budget {
+		enough := resource.MustParse(s.enough)
+		perPeriod := time.Duration(seconds / throttled * float64(time.Second))
+		assert.True(t, limit.IsBrief(enough.AsApproximateFloat64(), perPeriod, limit.Period), s.name)
+	}
 }
 
 // comparesWithPrediction waits until the operator has measured the throttling at the new limit.
