@@ -31,8 +31,8 @@ func (c *streamedCounts) add(more streamedCounts) {
 	}
 }
 
-// markStreamedDelay makes a harmful delay a lower bound if it misses the throttling after the first part of the
-// responses. It runs after the verdict, because those parts may be heartbeats. Both latencies may be nil.
+// markStreamedDelay makes a delay a lower bound if it misses the throttling after the first part of the responses. The
+// delay must be harmful at the default threshold, because those parts may be heartbeats. Both latencies may be nil.
 func (w *latencyWindow) markStreamedDelay(harmful, previous *Latency) {
 	measured := harmful.Evidence().Delay()
 	if measured.AtLeast || measured.Seconds == 0 {

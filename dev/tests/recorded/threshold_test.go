@@ -18,13 +18,15 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
+type thresholdCase struct {
+	namespace, name, maxDelay string
+	isHarmed                  bool
+	row                       string // a pattern; empty for a workload without a finding
+}
+
 func TestRecordedWorkloadsWithThresholds(t *testing.T) {
 	t.Parallel()
-	cases := []struct {
-		namespace, name, maxDelay string
-		isHarmed                  bool
-		row                       string // a pattern; empty for a workload without a finding
-	}{
+	checkThresholds(t, "tuned", []thresholdCase{
 		{"harmed", "java", "1s", false, `^latency \+3\d\dms, tolerated$`},
 		{"twins", "slow-route", "1s", false, `^latency >\d{3}ms, harm unknown$`},
 		{"harmed", "puma", "200ms", true, `^latency \+6\d\dms$`},
@@ -33,9 +35,21 @@ func TestRecordedWorkloadsWithThresholds(t *testing.T) {
 		{"twins", "sensitive-webhook", "5s", false, `^rare requests \+`},
 		{"twins", "sensitive-consumer", "20s", false, `^queued ~`},
 		{"twins", "lossy-syslog", "20s", true, `^drops \d+ datagrams/s$`},
-	}
+	})
+}
 
-	tape := readTape(t, "tuned")
+// InfluxDB streams its responses. They lose 84 ms before their first part, and 327 ms in total.
+func TestAThresholdDoesNotExcuseALowerBound(t *testing.T) {
+	t.Parallel()
+	checkThresholds(t, "unseen", []thresholdCase{
+		{"slow", "influxdb", "100ms", true, `^latency >\d\dms, queued ~`},
+		{"slow", "grpc", "200ms", true, `^latency >\d\dms, queued ~`},
+		{"slow", "starman", "5s", false, `^latency \+\d{3}ms, tolerated$`},
+	})
+}
+
+func checkThresholds(t *testing.T, tapeName string, cases []thresholdCase) {
+	tape := readTape(t, tapeName)
 	for _, c := range cases {
 		find := func(kind string) *metav1.ObjectMeta { return tape.Owners.Find(owner.NewRef(c.namespace, kind, c.name)) }
 		metav1.SetMetaDataAnnotation(cmp.Or(find("Deployment"), find("StatefulSet")), delay.Annotation, c.maxDelay)
