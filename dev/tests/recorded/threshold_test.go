@@ -48,6 +48,12 @@ func TestAThresholdDoesNotExcuseALowerBound(t *testing.T) {
 	})
 }
 
+// Too few requests lose over 360 ms to make this container a server, but its most delayed 1% lose over 600 ms.
+func TestAThresholdAppliesBesideASlowRoute(t *testing.T) {
+	t.Parallel()
+	checkThresholds(t, "tuned", []thresholdCase{{"twins", "slow-route", "360ms", true, `^latency \+\d{3}ms or more$`}})
+}
+
 func checkThresholds(t *testing.T, tapeName string, cases []thresholdCase) {
 	tape := readTape(t, tapeName)
 	for _, c := range cases {
