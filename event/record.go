@@ -89,7 +89,7 @@ type ContainerRecord struct {
 	// QuotaUse covers the requested range. It is nil if there are too few samples.
 	QuotaUse *QuotaUse `json:"quota_use,omitempty"`
 	// QueueSeconds is the last known queue time at CPULimit, whatever the requested range is; see
-	// CPU.QueueSeconds. It is nil if the container was not throttled in the last hour.
+	// CPU.QueueSeconds. It is nil if requests overtake the queued work, or if the container was not throttled in the last hour.
 	QueueSeconds *float64 `json:"queue_seconds,omitempty" max:"604800"`
 	// QueueMeasuredAt is the end of the five minutes that QueueSeconds describes.
 	QueueMeasuredAt time.Time `json:"queue_measured_at,omitzero"`

@@ -61,6 +61,17 @@ func TestQueueTimeShowsTheWaitInAPool(t *testing.T) {
 
 	assert.True(t, c.RequestsHarmed)
 	assert.True(t, delay.MissesQueue(c.Latency.Requests.SlowestSeconds, c.LastingQueue()))
+	assert.Equal(t, c.QueueSeconds, c.RawQueueSeconds)
+}
+
+// The record, which why and the result of a fix read, has the raw queue time.
+func TestASnapshotThatRequestsOvertakeIsNoQueue(t *testing.T) {
+	load := traffic{measured: 10, interval: 80 * time.Millisecond, morePeriods: 5}
+	c := startServer("Deployment", time.Hour, 0).serve(t, 120, load)
+
+	assert.Nil(t, c.QueueSeconds)
+	assert.Nil(t, c.RawQueueSeconds)
+	assert.Equal(t, new(false), c.Saturated)
 }
 
 func TestAShortPeakShowsTheWaitInAPoolWhileItsHarmLasts(t *testing.T) {
