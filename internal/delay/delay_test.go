@@ -84,4 +84,5 @@ func TestInsights(t *testing.T) {
 	assert.Empty(t, Insights(new(0.0009)), "a bound of 0 does not show that nothing is delayed")
 	assert.Equal(t, []string{"The CPU limit delays the slowest 1% of incoming work by at least 26 ms"}, Insights(new(0.0269)))
 	assert.Equal(t, []string{"The CPU limit delays the slowest 1% of incoming work by at least 57 ms"}, Insights(new(0.057)))
+	assert.Equal(t, "189.5 s", Format(new(189.557)))
 }

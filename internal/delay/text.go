@@ -8,17 +8,19 @@ import (
 
 const sentence = "The CPU limit delays the slowest 1% of incoming work by at least "
 
-// Format converts a lower bound in seconds to text such as "26 ms", rounded down to whole
-// milliseconds. It returns "" if the bound is unknown or below a millisecond, because "0 ms" would
-// wrongly suggest that nothing is delayed.
+// Format converts a lower bound in seconds to text such as "26 ms" or "1.3 s", rounded down. It returns "" if
+// the bound is unknown or below a millisecond, because "0 ms" would wrongly suggest that nothing is delayed.
 func Format(seconds *float64) string {
 	if seconds == nil || *seconds < 0.001 {
 		return ""
 	}
 
 	const roundingError = 1e-6
-	milliseconds := 1000 * *seconds
-	return fmt.Sprintf("%.0f ms", math.Floor(milliseconds+roundingError))
+	milliseconds := math.Floor(1000**seconds + roundingError)
+	if milliseconds >= 1000 {
+		return fmt.Sprintf("%.1f s", math.Floor(milliseconds/100)/10)
+	}
+	return fmt.Sprintf("%.0f ms", milliseconds)
 }
 
 // Insights returns a sentence that reports the lower bound, which is given in seconds. It returns

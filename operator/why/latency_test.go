@@ -31,7 +31,7 @@ func TestAnswerIncludesTheRequests(t *testing.T) {
 
 func TestASlowRouteHidesNoDelay(t *testing.T) {
 	for isHarmed, want := range map[bool]string{
-		true:  "the slowest 1% took 3000 ms. The most affected 1% of requests lost at least 400 ms to the CPU limit.",
+		true:  "the slowest 1% took 3.0 s. The most affected 1% of requests lost at least 400 ms to the CPU limit.",
 		false: "The time went elsewhere",
 	} {
 		r := recorded("web-0", 200, during(func(s *event.RecordedStep) {
