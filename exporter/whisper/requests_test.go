@@ -75,6 +75,12 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 	saturated.KeepsQueuing = true
 	saturated.Saturated = new(true)
 
+	delaying := func(percent float64) sampler.Container {
+		c := harmed(400, 0.9)
+		c.Verdict = &event.Verdict{OfLimit: &event.Impact{Type: "DelayedRequests", DelaySeconds: 0.9, DelayedPercentage: percent}}
+		return c
+	}
+
 	rare := seen(600, 400)
 	rare.RareRequestDelaySeconds = new(1.1)
 
@@ -88,6 +94,7 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 		{"harm at 2% of periods", 500, phases{0: calm, 10: harmed(12, 0.1), 400: calm}.at, []string{"10s active", "1m10s active", "6m10s active", "6m50s resolved"}},
 		{"the share falls, but the harm stays", 200, phases{0: harmed(330, 0.3), 100: harmed(60, 0.28)}.at, []string{"0s active", "1m0s active"}},
 		{"the queue doubles", 200, phases{0: queuing(0.3, 1.1), 100: queuing(0.6, 1.1)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
+		{"more requests are delayed", 200, phases{0: delaying(12), 100: delaying(42), 150: delaying(46)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
 		{"the recommendation rises", 200, phases{0: queuing(0.3, 1.1), 130: queuing(0.3, 2.1)}.at, []string{"0s active", "1m0s active", "2m10s active"}},
 		{"the delay doubles", 200, phases{0: harmed(12, 0.1), 100: harmed(12, 0.2)}.at, []string{"0s active", "1m0s active", "1m40s active"}},
 	})

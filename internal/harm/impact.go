@@ -234,7 +234,7 @@ func HaveSameKind(a, b *v1alpha1.Impact) bool {
 }
 
 // HasChanged reports whether an impact is worth storing again, because its kind, saturation or threshold has changed, it has
-// ended or resumed, or a value in its cell has changed by more than 20%. Both impacts may be nil.
+// ended or resumed, or one of its values has changed by more than noise. Both impacts may be nil.
 func HasChanged(before, after *v1alpha1.Impact) bool {
 	if !HaveSameKind(before, after) || IsPast(before) != IsPast(after) || IsSaturated(before) != IsSaturated(after) {
 		return true
@@ -253,6 +253,7 @@ func HasChanged(before, after *v1alpha1.Impact) bool {
 
 	return before.LowerBound != after.LowerBound ||
 		differs(rankedDelay(before), rankedDelay(after)) ||
+		delay.HasShareChanged(before.DelayedPercentage, after.DelayedPercentage) ||
 		differs(before.RareRequestDelaySeconds, after.RareRequestDelaySeconds) ||
 		differs(queueSeconds(before), queueSeconds(after)) ||
 		differs(before.DroppedDatagramsPerSecond, after.DroppedDatagramsPerSecond)

@@ -20,6 +20,16 @@ func TestOneBadMinuteDoesNotMakeASmallShareHarmful(t *testing.T) {
 	assert.Equal(t, v1alpha1.ImpactNoMeasuredHarm, got.Type)
 }
 
+func TestARisingShareOfDelayedRequestsIsStoredAgain(t *testing.T) {
+	share := func(percent float64) *v1alpha1.Impact {
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.95, DelayedPercentage: percent}
+	}
+
+	assert.True(t, HasChanged(share(12), share(42)))
+	assert.False(t, HasChanged(share(42), share(46)))
+	assert.False(t, HasChanged(share(42), share(0)), "an unknown share")
+}
+
 func TestSaturationIsNoDuration(t *testing.T) {
 	const delayed, queued = v1alpha1.ImpactDelayedRequests, v1alpha1.ImpactQueuedWork
 	for name, server := range map[string]v1alpha1.Impact{
