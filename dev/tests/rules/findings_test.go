@@ -173,6 +173,20 @@ func TestANewLimit(t *testing.T) {
 	}
 }
 
+// As in the tutorial, the fix comes minutes after the installation, before the rules have recorded anything.
+// The new pod's need is not known yet, and the old pod's backlog says nothing about the new limit.
+func TestAnEarlyFixLeavesNoBacklog(t *testing.T) {
+	const changeAt = 4*minute + 5*time.Second
+
+	s := story{end: 15 * minute, noRules: true}
+	s.run("web-0", 0, changeAt, always(backlogged(0.25, 1)))
+	s.run("web-1", changeAt-20*time.Second, forever, always(busy(1, 0, 0)))
+
+	minutes := s.play(t)
+	minutes.holds(t, 4, 4, "LimitUntold info 1000m")
+	minutes.holds(t, 6, 15, "Resolved")
+}
+
 // After a throttled boot, the exporter recommends the current limit, which prevents a lower one.
 func TestAThrottledBootAfterAFix(t *testing.T) {
 	running := busy(0.55, 0.55, 0)
