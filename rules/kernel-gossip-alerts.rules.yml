@@ -85,7 +85,7 @@ groups:
           min by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_cpu_limit_cores:min4m{workload_kind="CronJob"}[1h]))
       )
 
-  # A value that an alert's description states. The label text is a format for the container's name and the value.
+  # A value that an alert's description states. The label text is a format for the container's name and the value. A command comes last.
   # These sentences precede the alerts, so that a text is complete at once.
   - record: workload:kernel_gossip_sentence:max
     expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="restart"}[15m]))
@@ -95,10 +95,10 @@ groups:
     labels: {about: limit, order: "6", text: "Set a CPU limit of about %.0[2]fm for %[1]s."}
   - record: workload:kernel_gossip_sentence:max
     expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/([^/]+[.]slice/)*\w[\w.@-]*[.](service|slice)`})
-    labels: {about: limit, order: "7", text: "On its machine, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%"}
+    labels: {about: limit, command: "true", text: "On its machine, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%"}
   - record: workload:kernel_gossip_sentence:max
     expr: max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/(docker/|system.slice/docker-)[0-9a-f]{64}([.]scope)?`})
-    labels: {about: limit, order: "7", text: "On its machine, run: docker update --cpus=%.2[2]f %[1]s"}
+    labels: {about: limit, command: "true", text: "On its machine, run: docker update --cpus=%.2[2]f %[1]s"}
   - record: workload:kernel_gossip_sentence:max
     expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="oom_kill"}[15m]))
     labels: {about: other, order: "2", text: "The OOM killer killed a process of %[1]s. Check its memory limit, or look for a leak."}
@@ -118,11 +118,11 @@ groups:
       summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} was harmed by its CPU limit.'
       # Labels can contain any text, so the command appears only with names that are safe in a shell.
       description: &limit >-
-        {{ range printf "workload:kernel_gossip_sentence:max{about='limit',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-        .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "order" | sortByLabel "container" -}}
+        {{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about='limit',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+        .cluster .namespace .workload .workload_kind | query | sortByLabel "order" | sortByLabel "container" | sortByLabel "command" -}}
         {{ printf .Labels.text (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "") .Value }} {{ end -}}
-        {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace -}}
-        {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}
+        {{ $w := printf "%s/%s -n %s" (toLower .workload_kind) .workload .namespace -}}
+        {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}{{ end }}
 
   - alert: KernelGossipWaitingForCPU
     expr: group by (cluster, namespace, workload, workload_kind, team) (last_over_time(workload:kernel_gossip_harm_due:bool{kind="cpu_wait"}[12m]))

@@ -103,13 +103,13 @@ spec:
         (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/([^/]+[.]slice/)*\w[\w.@-]*[.](service|slice)`})
       labels:
         about: limit
-        order: "7"
+        command: "true"
         text: 'On its machine, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%'
       record: workload:kernel_gossip_sentence:max
     - expr: max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/(docker/|system.slice/docker-)[0-9a-f]{64}([.]scope)?`})
       labels:
         about: limit
-        order: "7"
+        command: "true"
         text: 'On its machine, run: docker update --cpus=%.2[2]f %[1]s'
       record: workload:kernel_gossip_sentence:max
     - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="oom_kill"}[15m]))
@@ -132,13 +132,13 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
-        description: '{{ range printf "workload:kernel_gossip_sentence:max{about=''limit'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
-          | query | sortByLabel "order" | sortByLabel "container" -}} {{ printf .Labels.text
+        description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''limit'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          .cluster .namespace .workload .workload_kind | query | sortByLabel "order"
+          | sortByLabel "container" | sortByLabel "command" -}} {{ printf .Labels.text
           (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$`
-          $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}'
+          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
+          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
+          details, run: kubectl gossip show {{ $w }}{{ end }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} was harmed by its
@@ -303,13 +303,13 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
-        description: '{{ range printf "workload:kernel_gossip_sentence:max{about=''limit'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
-          | query | sortByLabel "order" | sortByLabel "container" -}} {{ printf .Labels.text
+        description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''limit'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          .cluster .namespace .workload .workload_kind | query | sortByLabel "order"
+          | sortByLabel "container" | sortByLabel "command" -}} {{ printf .Labels.text
           (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$`
-          $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}'
+          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
+          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
+          details, run: kubectl gossip show {{ $w }}{{ end }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} has a CPU limit that

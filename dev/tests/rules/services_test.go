@@ -44,3 +44,15 @@ func TestCommandsInAlertsAboutServices(t *testing.T) {
 		assert.Contains(t, alert.Annotations.Get("summary"), want.name+" was harmed by its CPU limit.")
 	}
 }
+
+// The limit of a unit throttles the container in it. Text after the command would be pasted with it.
+func TestACommandEndsItsAlert(t *testing.T) {
+	const unit, container = "/system.slice/web.service", "/system.slice/web.service/payload"
+	s := playRules(t, 0, func(s *simulation) {
+		s.set("harm", 1, serviceLabels(container, "kind", "restart")...)
+		s.set("cpu_limit_to_raise_cores", 1.1, "namespace", "web1", "instance", "web1:9955", "container", unit, "workload", container, "workload_kind", owner.ServiceKind)
+	})
+
+	require.Len(t, s.listFiring(), 1)
+	assert.Regexp(t, `restart of payload .* On its machine, run: systemctl set-property web.service CPUQuota=110%\s*$`, s.listFiring()[0].Annotations.Get("description"))
+}
