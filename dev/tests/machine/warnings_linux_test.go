@@ -89,7 +89,7 @@ func (m *machine) readWarnings(t *testing.T) []alert {
 	return slices.DeleteFunc(firing, func(a alert) bool { return a.Labels.Alertname != harmful })
 }
 
-// awaitCommands returns the command of each server's warning. The rules need 15 minutes of harm.
+// awaitCommands returns the command of each server's warning, or "" if it has only the limit. The rules need up to 15 minutes of harm.
 func (m *machine) awaitCommands(t *testing.T, servers []server) map[string]string {
 	t.Helper()
 	deadline := time.Now().Add(25 * time.Minute)
@@ -104,11 +104,10 @@ func (m *machine) awaitCommands(t *testing.T, servers []server) map[string]strin
 			i := slices.IndexFunc(servers, func(s server) bool { return strings.HasPrefix(a.Labels.Workload, s.cgroup) })
 			require.GreaterOrEqual(t, i, 0, "a false warning: %+v", a)
 
-			_, command, _ := strings.Cut(a.Annotations.Description, "On localhost, run: ")
-			command = cmp.Or(command, podmanCommandIn(a.Annotations.Description))
-			if command != "" && commands[servers[i].name] == "" {
+			if _, isKnown := commands[servers[i].name]; !isKnown && strings.Contains(a.Annotations.Description, "Set a CPU limit") {
 				t.Log(a.Annotations.Description)
-				commands[servers[i].name] = command
+				_, command, _ := strings.Cut(a.Annotations.Description, "On its machine, run: ")
+				commands[servers[i].name] = strings.TrimSpace(command)
 			}
 		}
 	}
@@ -151,6 +150,11 @@ func (m *machine) testWarnings(t *testing.T, servers []server) {
 
 			r := findings[i].Status.Recommendations[0]
 			m.applyLimit(t, s, cmp.Or(r.Command, podmanCommandIn(r.Reason)))
+
+			if strings.HasPrefix(s.command, "podman") { // Only a finding has room for the caveat about older versions.
+				assert.Empty(t, commands[s.name])
+				return
+			}
 			m.applyLimit(t, s, commands[s.name])
 		})
 	}
