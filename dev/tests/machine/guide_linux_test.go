@@ -119,6 +119,7 @@ func (m *machine) getFirstNotification(t *testing.T) {
 	m.run(t, `cp alertmanager.yml /etc/prometheus/alertmanager.yml
 		systemd-run --unit=slack python3 -S /srv/testdata/slack.py 8000 /srv/messages`)
 
+	m.run(t, "systemctl reset-failed") // Seconds after the boot, systemd's limit on the rate of starts may still apply.
 	m.follow(t, guide, "sudo systemctl restart")
 	m.run(t, `retry query 'up{job="kernel-gossip-exporter"} == 1'
 		retry curl -fs http://127.0.0.1:9093/-/ready`)
