@@ -77,7 +77,7 @@ func steps() []step {
 			{"", "helm install kernel-gossip ./deploy/chart", "images registry.example v0.0.1 1 && monitored"},
 			{"", "helm upgrade kernel-gossip ./deploy/chart", "kubectl -n kernel-gossip get deployment kernel-gossip-operator -o yaml | grep -F registry.example/kernel-gossip-operator:v0.0.2"},
 		}, uninstall, []step{
-			{"", "kubectl kustomize", "images registry.example v0.0.1 1 && kubectl delete -f deploy/manifests"},
+			{"", "kubectl kustomize", "images registry.example v0.0.1 1 && kubectl delete -k deploy/manifests"},
 			{"", "make release VERSION=v", ""},
 			{"", "go -C dev run ./release/cmd/publish -registry", "helm show chart oci://registry.example/charts/kernel-gossip --version $RELEASE"},
 			{"make release VERSION=v0.0.1 && bin/publish -dir bin/release/images", "helm install kernel-gossip oci://ghcr.io", "images ghcr.io/kernel-gossip v0.0.1 && monitored"},
