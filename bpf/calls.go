@@ -20,9 +20,14 @@ type singleCalls struct {
 	fentry, kprobe string   // the program for each kind of hook
 	others         []string // the probe's programs on other hooks
 	entries        func(*settings) []entry
+	// unhooked returns the variant for a kernel that can't hook single calls. That variant hooks no call.
+	unhooked func(*settings) variant
 }
 
-// everyCall is the overhead of a probe that could not hook single calls.
+// withoutCalls is the mode of the variants that hook no system call.
+const withoutCalls = "raw_tp without system calls"
+
+// everyCall is the overhead of a probe that could not hook single calls, and was allowed to hook all calls.
 const everyCall = "hooks every system call on the node, which adds 0.1 to 0.2 µs to each call and can cost a saturated server 10% of its throughput"
 
 // openSingle attaches the probe to the entry functions of single system calls.

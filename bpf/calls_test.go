@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"math"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -85,7 +86,7 @@ func openInMode(t *testing.T, mode string) *Tracer {
 // the exporter chooses with the chart's capabilities. Plain kprobes need more on the kernels of the
 // matrix, so the test also tries them with all capabilities if the kernel has no fprobe.
 func TestSingleSyscallsEqualAllSyscalls(t *testing.T) {
-	chosen := attachAll(t, Config{SyscallNames: countedNames(), SingleSyscalls: true}, ProbeSyscalls, ProbeSecurity)
+	chosen := attachAll(t, Config{SyscallNames: countedNames(), SingleSyscalls: true, MayHookAllSyscalls: true}, ProbeSyscalls, ProbeSecurity)
 	require.Equal(t, countedNames(), chosen.SyscallNames())
 	// On arm64 before Linux 6.4, only plain kprobes can hook single calls.
 	onlyKprobes := runtime.GOARCH == "arm64" && must(features.LinuxVersionCode()) < 6<<16|4<<8
@@ -143,12 +144,96 @@ func TestSingleSyscallsEqualAllSyscalls(t *testing.T) {
 
 // If the kernel lacks a counted call, only the hook on all calls can see the attempts.
 func TestSingleSyscallsFallBack(t *testing.T) {
-	tracer := attachAll(t, Config{SyscallNames: []string{"getppid", "arch_specific_syscall", "tuxcall"}, SingleSyscalls: true}, ProbeSyscalls)
+	tracer := attachAll(t, Config{SyscallNames: []string{"getppid", "arch_specific_syscall", "tuxcall"}, SingleSyscalls: true, MayHookAllSyscalls: true}, ProbeSyscalls)
 	assert.Equal(t, everyCall, tracer.Status()[0].Overhead)
 	g := newGroup(t)
 	g.start(t).do(t, "call 100")
 	assert.Len(t, tracer.SyscallNames(), 2, "each architecture has one of the two numbers that no kernel implements")
 	assert.InDelta(t, 100, reading(t, tracer.Syscalls)[g.id][0], float64(tracer.Programs()[0].Missed))
+}
+
+// By default, a kernel that can't hook a single call gets no hook on all calls.
+func TestUnhookedSyscallsAreAbsent(t *testing.T) {
+	tracer := attachAll(t, Config{SyscallNames: []string{"mount", "clone", "arch_specific_syscall", "tuxcall"}, SingleSyscalls: true}, ProbeSyscalls)
+
+	status := tracer.Status()[0]
+	assert.Empty(t, status.Overhead)
+	assert.Contains(t, status.Missing, "mount")
+	assert.Equal(t, []string{"clone"}, tracer.SyscallNames())
+	for _, p := range tracer.Programs() {
+		assert.NotContains(t, p.Program, "sys_enter")
+	}
+}
+
+// openUnhooked opens both probes as on a kernel that can't hook single calls.
+func openUnhooked(t *testing.T, names []string) *Tracer {
+	t.Helper()
+	s := defaultSettings()
+	s.slots, _ = newSlotTable(names)
+	s.slots.dropOther()
+	tracer := &Tracer{log: slog.New(slog.DiscardHandler)}
+	t.Cleanup(func() { assert.NoError(t, tracer.Close()) })
+
+	for _, name := range []Probe{ProbeSyscalls, ProbeSecurity} {
+		p := newProbe(name)
+		asTheChart(t, func() { require.NoError(t, p.try(p.single.unhooked(s), s)) })
+		tracer.probes = append(tracer.probes, p)
+	}
+	tracer.slots = s.slots
+	require.Nil(t, s.host.relay)
+	return tracer
+}
+
+// The tracepoints must count what the hook on all calls counts, except for what they declare as missing.
+func TestTracepointsEqualAllSyscalls(t *testing.T) {
+	names := []string{"clone", "execve"}
+	all := attachAll(t, Config{SyscallNames: names}, ProbeSyscalls, ProbeSecurity)
+	unhooked := openUnhooked(t, names)
+	setuid := filepath.Join(openDir(t), "setuid")
+	copyOfThis(t, setuid, 0o755|os.ModeSetuid)
+
+	g, p := container(t)
+	p.do(t, "clone 2")
+	p.do(t, "memfd 1")
+	p.do(t, "as_user 3 %s", setuid)
+	p.do(t, "lowered 1 %s", setuid)
+	p.do(t, "mount 1")
+
+	wantCalls := reading(t, all.Syscalls)[g.id]
+	gotCalls := reading(t, unhooked.Syscalls)[g.id]
+	assert.GreaterOrEqual(t, gotCalls[0], uint64(7))
+	assert.GreaterOrEqual(t, gotCalls[1], uint64(7))
+	if all.Status()[0].Lost == "" { // otherwise the hook on all calls may have missed some
+		assert.InDelta(t, wantCalls[0], gotCalls[0], 1, "the runtime may be starting a thread")
+		assert.Equal(t, wantCalls[1], gotCalls[1])
+	}
+
+	want := [SecurityEvents]uint64{SecurityClone: 2, SecurityExecOutsideImage: 1, SecurityPrivilegeGain: 3, SecurityMount: 1}
+	got := reading(t, unhooked.Security)[g.id]
+	for e := range SecurityEvents {
+		if slices.Contains(unhooked.Status()[1].Missing, e.String()) {
+			want[e] = 0
+		}
+		assert.Equal(t, want[e], got.Counts[e], e)
+	}
+}
+
+func TestTracepointShowsALoadedModule(t *testing.T) {
+	const module = "bridge" // The guest has loaded this module at boot.
+	files, _ := filepath.Glob("/modules/*-" + module + ".ko")
+	if !guest() || len(files) == 0 {
+		t.Skip("runs only in the kernel matrix, because it reloads a module")
+	}
+	attachAll(t, Config{}, ProbeSecurity) // skips a kernel without BTF
+	tracer := openUnhooked(t, nil)
+	require.NoError(t, unix.DeleteModule(module, 0))
+
+	g, p := container(t)
+	p.do(t, "load_module 1 %s", files[0])
+
+	got := reading(t, tracer.Security)[g.id]
+	assert.EqualValues(t, 1, got.Counts[SecurityModuleLoad])
+	assert.Equal(t, module, got.Last[SecurityModuleLoad].Detail)
 }
 
 const timedCalls = 100
@@ -172,7 +257,7 @@ func BenchmarkSyscallHooks(b *testing.B) {
 	for _, hooks := range []string{"none", "single", "all"} {
 		b.Run("hooks="+hooks, func(b *testing.B) {
 			if hooks != "none" {
-				tracer := attachAll(b, Config{SyscallNames: []string{"getpgid"}, SingleSyscalls: hooks == "single"}, ProbeSyscalls, ProbeSecurity, ProbeBirth)
+				tracer := attachAll(b, Config{SyscallNames: []string{"getpgid"}, SingleSyscalls: hooks == "single", MayHookAllSyscalls: true}, ProbeSyscalls, ProbeSecurity, ProbeBirth)
 				b.Log(tracer.Status()[0].Mode)
 			}
 			for b.Loop() {

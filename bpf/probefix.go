@@ -4,7 +4,11 @@ import "strings"
 
 // FixForEveryCall is the fix for a probe that had to hook every system call.
 const FixForEveryCall = "Use a kernel that allows fentry or kprobes, and list only system calls that the kernel has in --syscalls.names. " +
-	"Otherwise, avoid the cost with --no-collector.syscalls and --no-collector.security."
+	"Otherwise, avoid the cost by removing --collector.security, --syscalls.names and --profile=full."
+
+// FixForMissing is the fix for Status.Missing.
+const FixForMissing = "This kernel can't hook single system calls. To hook all of them instead, pass --collector.security " +
+	"(exporter.collectors.security=true in the chart). A saturated server can then lose 10% of its throughput."
 
 // FixForFullMap returns the fix for a probe that has lost updates to a full map. It also returns the probe's fullest
 // map, because the maps of a probe share one count of losses.

@@ -3,6 +3,7 @@ package bpf
 import (
 	"fmt"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,7 +25,7 @@ func securityProbe() definition {
 		ways:     securityVariants,
 		single: &singleCalls{
 			fentry: securityProgSysEnterFentry, kprobe: securityProgSysEnterKprobe, entries: watchedEntries,
-			others: []string{securityProgSchedProcessFreeRaw, securityProgTaskNewtaskRaw, securityProgCgroupAttachTaskRaw, securityProgSchedProcessExecRaw},
+			others: processPrograms(), unhooked: watchTracepoints,
 		},
 		groups:  []string{securityMapSecurities},
 		more:    []string{securityMapEvidences, securityMapRuntimes},
@@ -101,6 +102,36 @@ func securityVariants(h host) []variant {
 		securityProgSchedProcessFree, securityProgTaskNewtask, securityProgCgroupAttachTask, securityProgSchedProcessExec, securityProgSysEnter,
 	)
 	return h.withKprobe(all, "security events", securityProgSysEnterKprobe, securityProgSysEnterEmpty)
+}
+
+// processPrograms returns the programs that track the creation, the moves and the end of processes.
+func processPrograms() []string {
+	return []string{securityProgSchedProcessFreeRaw, securityProgTaskNewtaskRaw, securityProgCgroupAttachTaskRaw, securityProgSchedProcessExecRaw}
+}
+
+// watchTracepoints returns the variant that hooks no system call.
+func watchTracepoints(s *settings) variant {
+	v := variant{mode: withoutCalls, programs: processPrograms()}
+	missing := []SecurityEvent{SecuritySetns, SecurityUnshare, SecurityMount, SecurityPtrace, SecurityBPF, SecurityReleaseAgent, SecurityCorePattern}
+	partly := []string{"failed attempts of module_load"}
+
+	// A kernel without this tracepoint can't load modules.
+	if tracepoint(s.host.types, "module_load") != nil {
+		v.programs = append(v.programs, securityProgModuleLoadRaw)
+	}
+
+	if tracepoint(s.host.types, "sched_prepare_exec") != nil {
+		v.programs = append(v.programs, securityProgSchedPrepareExecRaw)
+		partly = append(partly, "privilege_gain by setuid calls")
+	} else {
+		missing = append(missing, SecurityPrivilegeGain)
+	}
+
+	for _, event := range missing {
+		v.missing = append(v.missing, event.String())
+	}
+	v.lost = "the security events " + strings.Join(slices.Concat(v.missing, partly), ", ")
+	return v
 }
 
 // watchedCall is a watched system call, with the numbers that 32-bit programs use for it

@@ -62,9 +62,10 @@ func securityKinds(paths []string) map[string]func() {
 			_ = unix.InitModule([]byte("none"), "")
 			_ = unix.FinitModule(must(unix.Open("/proc/self/stat", unix.O_CLOEXEC, 0)), "", 0)
 		},
-		"exec":    func() { spawn(paths[0], "", nil) },
-		"as_user": func() { spawn(paths[0], "", &syscall.SysProcAttr{Credential: user}) },
-		"clone":   func() { spawn(self, "", &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWUTS}) },
+		"load_module": func() { check(unix.InitModule(must(os.ReadFile(paths[0])), "")) },
+		"exec":        func() { spawn(paths[0], "", nil) },
+		"as_user":     func() { spawn(paths[0], "", &syscall.SysProcAttr{Credential: user}) },
+		"clone":       func() { spawn(self, "", &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWUTS}) },
 		"become": func() {
 			spawn(self, "setuid 1\n", &syscall.SysProcAttr{Credential: user, AmbientCaps: []uintptr{unix.CAP_SETUID}})
 		},

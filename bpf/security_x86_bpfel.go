@@ -99,6 +99,8 @@ const (
 	securityMapWalks                     = "walks"
 	securityProgCgroupAttachTask         = "cgroup_attach_task"
 	securityProgCgroupAttachTaskRaw      = "cgroup_attach_task_raw"
+	securityProgModuleLoadRaw            = "module_load_raw"
+	securityProgSchedPrepareExecRaw      = "sched_prepare_exec_raw"
 	securityProgSchedProcessExec         = "sched_process_exec"
 	securityProgSchedProcessExecRaw      = "sched_process_exec_raw"
 	securityProgSchedProcessFree         = "sched_process_free"
@@ -115,9 +117,11 @@ const (
 	securityVarCorePattern               = "core_pattern"
 	securityVarEvidencesFull             = "evidences_full"
 	securityVarExecsFull                 = "execs_full"
+	securityVarModuleLoadRawNumber       = "module_load_raw_number"
 	securityVarNoCounts                  = "no_counts"
 	securityVarReleaseAgent              = "release_agent"
 	securityVarRuntimesFull              = "runtimes_full"
+	securityVarSchedPrepareExecRawNumber = "sched_prepare_exec_raw_number"
 	securityVarSchedProcessExecNumber    = "sched_process_exec_number"
 	securityVarSchedProcessExecRawNumber = "sched_process_exec_raw_number"
 	securityVarSchedProcessFreeNumber    = "sched_process_free_number"
@@ -176,6 +180,8 @@ type securitySpecs struct {
 type securityProgramSpecs struct {
 	CgroupAttachTask    *ebpf.ProgramSpec `ebpf:"cgroup_attach_task"`
 	CgroupAttachTaskRaw *ebpf.ProgramSpec `ebpf:"cgroup_attach_task_raw"`
+	ModuleLoadRaw       *ebpf.ProgramSpec `ebpf:"module_load_raw"`
+	SchedPrepareExecRaw *ebpf.ProgramSpec `ebpf:"sched_prepare_exec_raw"`
 	SchedProcessExec    *ebpf.ProgramSpec `ebpf:"sched_process_exec"`
 	SchedProcessExecRaw *ebpf.ProgramSpec `ebpf:"sched_process_exec_raw"`
 	SchedProcessFree    *ebpf.ProgramSpec `ebpf:"sched_process_free"`
@@ -214,9 +220,11 @@ type securityVariableSpecs struct {
 	CorePattern               *ebpf.VariableSpec `ebpf:"core_pattern"`
 	EvidencesFull             *ebpf.VariableSpec `ebpf:"evidences_full"`
 	ExecsFull                 *ebpf.VariableSpec `ebpf:"execs_full"`
+	ModuleLoadRawNumber       *ebpf.VariableSpec `ebpf:"module_load_raw_number"`
 	NoCounts                  *ebpf.VariableSpec `ebpf:"no_counts"`
 	ReleaseAgent              *ebpf.VariableSpec `ebpf:"release_agent"`
 	RuntimesFull              *ebpf.VariableSpec `ebpf:"runtimes_full"`
+	SchedPrepareExecRawNumber *ebpf.VariableSpec `ebpf:"sched_prepare_exec_raw_number"`
 	SchedProcessExecNumber    *ebpf.VariableSpec `ebpf:"sched_process_exec_number"`
 	SchedProcessExecRawNumber *ebpf.VariableSpec `ebpf:"sched_process_exec_raw_number"`
 	SchedProcessFreeNumber    *ebpf.VariableSpec `ebpf:"sched_process_free_number"`
@@ -287,9 +295,11 @@ type securityVariables struct {
 	CorePattern               *ebpf.Variable `ebpf:"core_pattern"`
 	EvidencesFull             *ebpf.Variable `ebpf:"evidences_full"`
 	ExecsFull                 *ebpf.Variable `ebpf:"execs_full"`
+	ModuleLoadRawNumber       *ebpf.Variable `ebpf:"module_load_raw_number"`
 	NoCounts                  *ebpf.Variable `ebpf:"no_counts"`
 	ReleaseAgent              *ebpf.Variable `ebpf:"release_agent"`
 	RuntimesFull              *ebpf.Variable `ebpf:"runtimes_full"`
+	SchedPrepareExecRawNumber *ebpf.Variable `ebpf:"sched_prepare_exec_raw_number"`
 	SchedProcessExecNumber    *ebpf.Variable `ebpf:"sched_process_exec_number"`
 	SchedProcessExecRawNumber *ebpf.Variable `ebpf:"sched_process_exec_raw_number"`
 	SchedProcessFreeNumber    *ebpf.Variable `ebpf:"sched_process_free_number"`
@@ -310,6 +320,8 @@ type securityVariables struct {
 type securityPrograms struct {
 	CgroupAttachTask    *ebpf.Program `ebpf:"cgroup_attach_task"`
 	CgroupAttachTaskRaw *ebpf.Program `ebpf:"cgroup_attach_task_raw"`
+	ModuleLoadRaw       *ebpf.Program `ebpf:"module_load_raw"`
+	SchedPrepareExecRaw *ebpf.Program `ebpf:"sched_prepare_exec_raw"`
 	SchedProcessExec    *ebpf.Program `ebpf:"sched_process_exec"`
 	SchedProcessExecRaw *ebpf.Program `ebpf:"sched_process_exec_raw"`
 	SchedProcessFree    *ebpf.Program `ebpf:"sched_process_free"`
@@ -327,6 +339,8 @@ func (p *securityPrograms) Close() error {
 	return _SecurityClose(
 		p.CgroupAttachTask,
 		p.CgroupAttachTaskRaw,
+		p.ModuleLoadRaw,
+		p.SchedPrepareExecRaw,
 		p.SchedProcessExec,
 		p.SchedProcessExecRaw,
 		p.SchedProcessFree,

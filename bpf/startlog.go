@@ -14,6 +14,9 @@ func logStart(log *slog.Logger, probes []*probe) {
 		switch s := p.status; {
 		case !s.Attached:
 			failed = append(failed, p)
+		case s.Missing != nil:
+			log.Info("Probe attached in fallback mode", "probe", s.Probe, "mode", s.Mode, "lost", s.Lost, "fix", FixForMissing)
+			log.Debug("Failed to hook single system calls", "probe", s.Probe, "err", p.singleErr)
 		case s.Lost != "":
 			log.Info("Probe attached in fallback mode", "probe", s.Probe, "mode", s.Mode, "lost", s.Lost)
 		default:

@@ -19,6 +19,7 @@ func TestOneWarningForEachCause(t *testing.T) {
 		"nothing to act on": {probes: []Status{
 			{Probe: ProbeDemand, Attached: true},
 			{Probe: ProbeOOM, Attached: true, Lost: "the trigger"},
+			{Probe: ProbeSecurity, Attached: true, Lost: "mount", Missing: []string{"mount"}},
 			{Probe: ProbeThrottle, Reason: "no fentry", Unsupported: true},
 		}},
 		"no permission": {
@@ -31,7 +32,7 @@ func TestOneWarningForEachCause(t *testing.T) {
 		},
 		"a costly hook": {
 			[]Status{{Probe: ProbeSyscalls, Attached: true, Overhead: everyCall}, {Probe: ProbeSecurity, Attached: true, Overhead: everyCall}},
-			[]string{"hooking all of them.*probes=syscalls,security .*--no-collector.syscalls"},
+			[]string{"hooking all of them.*probes=syscalls,security .*removing --collector.security"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

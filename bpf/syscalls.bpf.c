@@ -5,7 +5,8 @@
  *
  * Why sys_enter: it is a single hook for all calls on every architecture, and it runs before the
  * call can block or kill the caller. But it slows down every call. If only some calls are counted,
- * the fentry or kprobe program runs on their entry functions instead (calls.go).
+ * the fentry or kprobe program runs on their entry functions instead (calls.go). If the kernel has
+ * neither, two tracepoints still show the calls that have created a process or executed a file.
  *
  * Why also a kprobe: since about Linux 7.0, programs on this tracepoint can be preempted. While a
  * program is preempted, the kernel skips it for all other threads on that CPU. With busy threads,
@@ -108,6 +109,18 @@ ENTERED("kprobe/" ENTER, sys_enter_kprobe, (u32)number_of((void *)ctx[FIRST_ARGU
 PROGRAM("fentry/entry", sys_enter_fentry)
 {
 	return count(cpu, (u32)number_of(entered_with(ctx)));
+}
+
+/* The parent is still inside the call that has created the task. */
+PROGRAM("raw_tp/task_newtask", task_newtask_raw)
+{
+	return count(cpu, (u32)number_of(user_registers()));
+}
+
+/* Counts execveat as execve, because x86 has already replaced the call's number in the registers. */
+PROGRAM("raw_tp/sched_process_exec", sched_process_exec_raw)
+{
+	return count(cpu, EXECVE);
 }
 
 /* Keeps the tracepoint enabled for the kprobe. It is also the baseline of the benchmarks, because it

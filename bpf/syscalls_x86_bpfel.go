@@ -47,25 +47,29 @@ type syscallsCpu struct {
 //
 // Used for safe lookups in a Collection or CollectionSpec.
 const (
-	syscallsMapCpuStates            = "cpu_states"
-	syscallsMapIndexes              = "indexes"
-	syscallsMapLost                 = "lost"
-	syscallsMapRelayed              = "relayed"
-	syscallsMapSyscalls             = "syscalls"
-	syscallsMapUnused               = "unused"
-	syscallsProgSysEnter            = "sys_enter"
-	syscallsProgSysEnterEmpty       = "sys_enter_empty"
-	syscallsProgSysEnterFentry      = "sys_enter_fentry"
-	syscallsProgSysEnterKprobe      = "sys_enter_kprobe"
-	syscallsProgSysEnterRaw         = "sys_enter_raw"
-	syscallsVarCgroups              = "cgroups"
-	syscallsVarIndexesGiven         = "indexes_given"
-	syscallsVarNoneLeft             = "none_left"
-	syscallsVarSlots                = "slots"
-	syscallsVarSysEnterFentryNumber = "sys_enter_fentry_number"
-	syscallsVarSysEnterKprobeNumber = "sys_enter_kprobe_number"
-	syscallsVarSysEnterNumber       = "sys_enter_number"
-	syscallsVarSysEnterRawNumber    = "sys_enter_raw_number"
+	syscallsMapCpuStates                 = "cpu_states"
+	syscallsMapIndexes                   = "indexes"
+	syscallsMapLost                      = "lost"
+	syscallsMapRelayed                   = "relayed"
+	syscallsMapSyscalls                  = "syscalls"
+	syscallsMapUnused                    = "unused"
+	syscallsProgSchedProcessExecRaw      = "sched_process_exec_raw"
+	syscallsProgSysEnter                 = "sys_enter"
+	syscallsProgSysEnterEmpty            = "sys_enter_empty"
+	syscallsProgSysEnterFentry           = "sys_enter_fentry"
+	syscallsProgSysEnterKprobe           = "sys_enter_kprobe"
+	syscallsProgSysEnterRaw              = "sys_enter_raw"
+	syscallsProgTaskNewtaskRaw           = "task_newtask_raw"
+	syscallsVarCgroups                   = "cgroups"
+	syscallsVarIndexesGiven              = "indexes_given"
+	syscallsVarNoneLeft                  = "none_left"
+	syscallsVarSchedProcessExecRawNumber = "sched_process_exec_raw_number"
+	syscallsVarSlots                     = "slots"
+	syscallsVarSysEnterFentryNumber      = "sys_enter_fentry_number"
+	syscallsVarSysEnterKprobeNumber      = "sys_enter_kprobe_number"
+	syscallsVarSysEnterNumber            = "sys_enter_number"
+	syscallsVarSysEnterRawNumber         = "sys_enter_raw_number"
+	syscallsVarTaskNewtaskRawNumber      = "task_newtask_raw_number"
 )
 
 // loadSyscalls returns the embedded CollectionSpec for syscalls.
@@ -110,11 +114,13 @@ type syscallsSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type syscallsProgramSpecs struct {
-	SysEnter       *ebpf.ProgramSpec `ebpf:"sys_enter"`
-	SysEnterEmpty  *ebpf.ProgramSpec `ebpf:"sys_enter_empty"`
-	SysEnterFentry *ebpf.ProgramSpec `ebpf:"sys_enter_fentry"`
-	SysEnterKprobe *ebpf.ProgramSpec `ebpf:"sys_enter_kprobe"`
-	SysEnterRaw    *ebpf.ProgramSpec `ebpf:"sys_enter_raw"`
+	SchedProcessExecRaw *ebpf.ProgramSpec `ebpf:"sched_process_exec_raw"`
+	SysEnter            *ebpf.ProgramSpec `ebpf:"sys_enter"`
+	SysEnterEmpty       *ebpf.ProgramSpec `ebpf:"sys_enter_empty"`
+	SysEnterFentry      *ebpf.ProgramSpec `ebpf:"sys_enter_fentry"`
+	SysEnterKprobe      *ebpf.ProgramSpec `ebpf:"sys_enter_kprobe"`
+	SysEnterRaw         *ebpf.ProgramSpec `ebpf:"sys_enter_raw"`
+	TaskNewtaskRaw      *ebpf.ProgramSpec `ebpf:"task_newtask_raw"`
 }
 
 // syscallsMapSpecs contains maps before they are loaded into the kernel.
@@ -133,14 +139,16 @@ type syscallsMapSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type syscallsVariableSpecs struct {
-	Cgroups              *ebpf.VariableSpec `ebpf:"cgroups"`
-	IndexesGiven         *ebpf.VariableSpec `ebpf:"indexes_given"`
-	NoneLeft             *ebpf.VariableSpec `ebpf:"none_left"`
-	Slots                *ebpf.VariableSpec `ebpf:"slots"`
-	SysEnterFentryNumber *ebpf.VariableSpec `ebpf:"sys_enter_fentry_number"`
-	SysEnterKprobeNumber *ebpf.VariableSpec `ebpf:"sys_enter_kprobe_number"`
-	SysEnterNumber       *ebpf.VariableSpec `ebpf:"sys_enter_number"`
-	SysEnterRawNumber    *ebpf.VariableSpec `ebpf:"sys_enter_raw_number"`
+	Cgroups                   *ebpf.VariableSpec `ebpf:"cgroups"`
+	IndexesGiven              *ebpf.VariableSpec `ebpf:"indexes_given"`
+	NoneLeft                  *ebpf.VariableSpec `ebpf:"none_left"`
+	SchedProcessExecRawNumber *ebpf.VariableSpec `ebpf:"sched_process_exec_raw_number"`
+	Slots                     *ebpf.VariableSpec `ebpf:"slots"`
+	SysEnterFentryNumber      *ebpf.VariableSpec `ebpf:"sys_enter_fentry_number"`
+	SysEnterKprobeNumber      *ebpf.VariableSpec `ebpf:"sys_enter_kprobe_number"`
+	SysEnterNumber            *ebpf.VariableSpec `ebpf:"sys_enter_number"`
+	SysEnterRawNumber         *ebpf.VariableSpec `ebpf:"sys_enter_raw_number"`
+	TaskNewtaskRawNumber      *ebpf.VariableSpec `ebpf:"task_newtask_raw_number"`
 }
 
 // syscallsObjects contains all objects after they have been loaded into the kernel.
@@ -186,34 +194,40 @@ func (m *syscallsMaps) Close() error {
 //
 // It can be passed to loadSyscallsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type syscallsVariables struct {
-	Cgroups              *ebpf.Variable `ebpf:"cgroups"`
-	IndexesGiven         *ebpf.Variable `ebpf:"indexes_given"`
-	NoneLeft             *ebpf.Variable `ebpf:"none_left"`
-	Slots                *ebpf.Variable `ebpf:"slots"`
-	SysEnterFentryNumber *ebpf.Variable `ebpf:"sys_enter_fentry_number"`
-	SysEnterKprobeNumber *ebpf.Variable `ebpf:"sys_enter_kprobe_number"`
-	SysEnterNumber       *ebpf.Variable `ebpf:"sys_enter_number"`
-	SysEnterRawNumber    *ebpf.Variable `ebpf:"sys_enter_raw_number"`
+	Cgroups                   *ebpf.Variable `ebpf:"cgroups"`
+	IndexesGiven              *ebpf.Variable `ebpf:"indexes_given"`
+	NoneLeft                  *ebpf.Variable `ebpf:"none_left"`
+	SchedProcessExecRawNumber *ebpf.Variable `ebpf:"sched_process_exec_raw_number"`
+	Slots                     *ebpf.Variable `ebpf:"slots"`
+	SysEnterFentryNumber      *ebpf.Variable `ebpf:"sys_enter_fentry_number"`
+	SysEnterKprobeNumber      *ebpf.Variable `ebpf:"sys_enter_kprobe_number"`
+	SysEnterNumber            *ebpf.Variable `ebpf:"sys_enter_number"`
+	SysEnterRawNumber         *ebpf.Variable `ebpf:"sys_enter_raw_number"`
+	TaskNewtaskRawNumber      *ebpf.Variable `ebpf:"task_newtask_raw_number"`
 }
 
 // syscallsPrograms contains all programs after they have been loaded into the kernel.
 //
 // It can be passed to loadSyscallsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type syscallsPrograms struct {
-	SysEnter       *ebpf.Program `ebpf:"sys_enter"`
-	SysEnterEmpty  *ebpf.Program `ebpf:"sys_enter_empty"`
-	SysEnterFentry *ebpf.Program `ebpf:"sys_enter_fentry"`
-	SysEnterKprobe *ebpf.Program `ebpf:"sys_enter_kprobe"`
-	SysEnterRaw    *ebpf.Program `ebpf:"sys_enter_raw"`
+	SchedProcessExecRaw *ebpf.Program `ebpf:"sched_process_exec_raw"`
+	SysEnter            *ebpf.Program `ebpf:"sys_enter"`
+	SysEnterEmpty       *ebpf.Program `ebpf:"sys_enter_empty"`
+	SysEnterFentry      *ebpf.Program `ebpf:"sys_enter_fentry"`
+	SysEnterKprobe      *ebpf.Program `ebpf:"sys_enter_kprobe"`
+	SysEnterRaw         *ebpf.Program `ebpf:"sys_enter_raw"`
+	TaskNewtaskRaw      *ebpf.Program `ebpf:"task_newtask_raw"`
 }
 
 func (p *syscallsPrograms) Close() error {
 	return _SyscallsClose(
+		p.SchedProcessExecRaw,
 		p.SysEnter,
 		p.SysEnterEmpty,
 		p.SysEnterFentry,
 		p.SysEnterKprobe,
 		p.SysEnterRaw,
+		p.TaskNewtaskRaw,
 	)
 }
 

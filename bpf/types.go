@@ -16,6 +16,9 @@ type Status struct {
 	Mode     string // how it is attached: tp_btf, raw_tp, kprobe, fentry, …
 	Reason   string // why it is not attached, in a sentence that states the requirement
 	Lost     string // the data that is missing because the probe is not attached or is in a fallback mode
+	// Missing lists the system calls or security events that an attached probe does not see, because it
+	// hooks no system call. FixForMissing restores them.
+	Missing []string
 	// Overhead describes what an attached probe costs because the kernel lacks cheaper hooks, or
 	// because a map is full. It is usually empty.
 	Overhead string

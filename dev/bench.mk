@@ -33,7 +33,7 @@ bench-beside: build ## compare the cost with cAdvisor and node_exporter
 	cd dev && $(SUDO) ../bin/exporters $(if $(CONTAINERS),-containers $(CONTAINERS)) $(if $(LENGTH),-length $(LENGTH)) $(if $(BASELINE),-baseline '$(abspath $(BASELINE))')
 
 .PHONY: bench-busy
-# Benchmark the capacity that a Go service, Redis, nginx and PostgreSQL lose; takes 50 minutes on an idle machine, as root
+# Benchmark the capacity that a Go service, Redis, nginx and PostgreSQL lose; takes 30 minutes on an idle machine, as root
 # (RESULTS=1 publishes the run, RUN=redis/short selects loads,
 # VARIANTS="--profile=lean '--profile=production --no-collector.birth'" sets the exporters' flags, LENGTH=6m for each load and
 # variant, BASELINE=directory adds the exporter of another checkout).

@@ -59,6 +59,27 @@ func TestSyscallsOfProfiles(t *testing.T) {
 	}
 }
 
+func TestOnlyAFlagAllowsTheHookOnEverySyscall(t *testing.T) {
+	for args, want := range map[string]bool{
+		"":                                    false,
+		"--no-collector.syscalls":             false,
+		"--profile=lean":                      false,
+		"--collector.security":                true,
+		"--profile=lean --collector.security": true,
+		"--syscalls.names=futex":              true,
+	} {
+		app, o := newApp()
+		_, err := app.Parse(strings.Fields(args))
+		require.NoError(t, err)
+		o.log = slog.New(slog.DiscardHandler)
+
+		cfg, err := o.probeConfig()
+		require.NoError(t, err)
+		assert.True(t, cfg.SingleSyscalls, args)
+		assert.Equal(t, want, cfg.MayHookAllSyscalls, args)
+	}
+}
+
 func TestOnlyARemoteOperatorGetsTheHostName(t *testing.T) {
 	host, err := os.Hostname()
 	require.NoError(t, err)

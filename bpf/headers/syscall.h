@@ -16,6 +16,7 @@
 #define FIRST_ARGUMENT 14 /* the position of rdi in struct pt_regs, in words */
 #define RESULT(left) ((left)->ax)
 #define FUTEX 202
+#define EXECVE 59
 #define ENTER "trace_syscall_enter"
 #define LEAVE "trace_syscall_exit"
 #elif defined(__TARGET_ARCH_arm64)
@@ -25,6 +26,7 @@
 #define FIRST_ARGUMENT 0 /* x0 */
 #define RESULT(left) ((left)->regs[0])
 #define FUTEX 98
+#define EXECVE 221
 #define ENTER "invoke_syscall"
 #define LEAVE "syscall_trace_exit"
 #else

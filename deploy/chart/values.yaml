@@ -74,7 +74,8 @@ exporter:
   # Enable or disable collectors by name, e.g. {syscalls: false}. Other collectors keep their
   # defaults. docs/flags.md lists all collectors.
   collectors: {}
-  # production: all findings and alerts. It hooks every system call only on kernels without fentry and kprobes.
+  # production: all findings and alerts. On kernels without fentry and kprobes, most security
+  # events also need collectors: {security: true}.
   # full: all metrics.
   # lean: only the metrics and recording rules that CPU alerts, findings and recommendations need.
   # docs/overhead.md compares the profiles.

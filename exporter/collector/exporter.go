@@ -7,6 +7,8 @@ func newExporter(m *families) update {
 		"1 if the probe is not attached because the kernel lacks a feature that only this probe needs. Otherwise absent.", "probe")
 	costly := m.perNode(gauge, "exporter_probe_costly",
 		"1 while a probe falls back to a mode that slows down every packet or every system call; the doctor command shows the fix. Otherwise absent.", "probe")
+	unmeasured := m.perNode(gauge, "exporter_events_unmeasured",
+		"1 for each system call or security event that a probe does not see, because the kernel can't hook single system calls. --collector.security restores them by hooking every call. Otherwise absent.", "probe", "event")
 	paused := m.perNode(gauge, "exporter_probe_paused",
 		"1 while a probe is paused because one of its BPF programs took too long (--bpf.max-run-time). The probe's metrics are absent during the pause.", "probe")
 	runTime := m.perNode(counter, "exporter_bpf_run_seconds_total",
@@ -50,6 +52,9 @@ func newExporter(m *families) update {
 			}
 			if p.Attached && p.Overhead != "" {
 				out.addForNode(costly, 1, string(p.Probe))
+			}
+			for _, event := range p.Missing {
+				out.addForNode(unmeasured, 1, string(p.Probe), event)
 			}
 		}
 

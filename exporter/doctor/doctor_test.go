@@ -155,7 +155,10 @@ func TestCostOfHookingEverySystemCallIsAWarning(t *testing.T) {
 	costly := probeFinding(bpf.Status{Probe: bpf.ProbeSyscalls, Attached: true, Mode: "tp_btf", Overhead: "hooks every call"})
 	assert.True(t, costly.Warning)
 	assert.Equal(t, "tp_btf; hooks every call", costly.How)
-	assert.Contains(t, costly.Fix, "--no-collector.security")
+	assert.Contains(t, costly.Fix, "removing --collector.security")
+
+	unhooked := probeFinding(bpf.Status{Probe: bpf.ProbeSecurity, Attached: true, Lost: "mount", Missing: []string{"mount"}})
+	assert.Equal(t, finding{What: "probe security", OK: true, Note: true, Lost: "mount", Fix: bpf.FixForMissing}, unhooked)
 	assert.NoError(t, exitError([]finding{costly}, true))
 }
 

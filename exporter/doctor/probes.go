@@ -77,6 +77,9 @@ func probeFinding(s bpf.Status) finding {
 	case !s.Attached:
 		f.How = s.Reason
 		f.Fix = bpf.FixForFailure(s.Reason)
+	case s.Missing != nil:
+		f.Note = true
+		f.Fix = bpf.FixForMissing
 	case s.Overhead != "":
 		f.Warning = true
 		f.How = s.Mode + "; " + s.Overhead

@@ -121,7 +121,7 @@ func (p *Page) buildContainerView(namespace, pod, name string) (containerView, i
 		memorySection(c),
 	}
 	sections = append(sections, reclaimSections(c)...)
-	sections = append(sections, networkSection(c), securitySection(c), syscallsSection(c, snap.SyscallNames), cgroupSection(c))
+	sections = append(sections, networkSection(c), securitySection(c, snap.Probes), syscallsSection(c, snap.SyscallNames), cgroupSection(c))
 	v.Sections = slices.DeleteFunc(sections, func(s section) bool { return len(s.Facts) == 0 })
 
 	v.Missing = listUnmeasured(c)

@@ -9,7 +9,7 @@ import (
 )
 
 // securitySection lists the container's security events, each with the last process that caused it.
-func securitySection(c *sampler.Container) section {
+func securitySection(c *sampler.Container, probes []bpf.Status) section {
 	s := section{Title: "Security", Note: "after the container started, since the exporter attached"}
 	if c.Security == nil {
 		return s
@@ -36,6 +36,11 @@ func securitySection(c *sampler.Container) section {
 	}
 	if len(s.Facts) == 0 {
 		s.add("events", "0", "BPF")
+	}
+	for _, p := range probes {
+		if p.Probe == bpf.ProbeSecurity && p.Missing != nil {
+			s.add(strings.Join(p.Missing, ", "), "unknown", bpf.FixForMissing)
+		}
 	}
 	if !c.Security.ImageKnown {
 		s.add("executables", "unknown", "The container has executed no file on an overlayfs, so the exporter cannot tell which files belong to the image. It detects only executables without a file name.")

@@ -29,6 +29,8 @@ var (
 	withDefaults    = installation{name: "default"}
 	withResizing    = installation{name: "resizing", values: "operator.resize.enabled=true"}
 	withFullProfile = installation{name: "full", values: "exporter.profile=full"}
+	// On a kernel that can't hook single system calls, the default misses most security events.
+	withAllSecurityEvents = installation{name: "all security events", values: "exporter.collectors.security=true"}
 	// Nothing is scraped, no rules are loaded, and the operator has no Prometheus to query.
 	withoutPrometheus = installation{name: "without Prometheus", values: "monitoring.enabled=false"}
 	// The exporter is Ready, but loads no eBPF probe.

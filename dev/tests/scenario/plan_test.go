@@ -108,7 +108,12 @@ var plan = []stage{{
 	sideBySide: []scenario{
 		{"throttled pod that metrics call healthy", testLie},
 		{"pods with trouble on the network", testNetwork},
+	},
+}, {
+	installation: withAllSecurityEvents,
+	inOrder: []scenario{
 		{"pods that do what few should", testSecurity},
+		{"ordinary pod starts are not suspicious", testUnsuspected},
 	},
 }, {
 	installation: withFullProfile,
@@ -129,7 +134,6 @@ var plan = []stage{{
 		{"alerts of other rules", testOtherAlerts},
 		{"restarted containers", testRestarts},
 		{"delayed requests to nginx, Go, Java and Python", testRequests},
-		{"ordinary pod starts are not suspicious", testUnsuspected},
 		{"a CronJob, a rollout and a drained node make no finding", testOrdinary},
 		{"no whisper outlives its pod", testOrphans},
 		{"the exporter uses all of its permissions, and neither program lacks one", testRights},

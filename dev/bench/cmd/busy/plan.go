@@ -9,8 +9,7 @@ import (
 
 const (
 	recommendedFlags = "--profile=production"
-	// If the kernel has neither fentry nor kprobes, only these flags leave the loads' system calls unhooked.
-	unhookedFlags = recommendedFlags + " --no-collector.syscalls --no-collector.security"
+	allCallsFlags    = recommendedFlags + " --collector.syscalls"
 
 	ordinaryLoad = "go/ordinary"
 
@@ -34,23 +33,21 @@ type trial struct {
 
 // publishedTrials begins with the control, so that a run on a noisy machine ends early.
 func publishedTrials() []trial {
-	control := variant{flags: unhookedFlags, control: true}
-	unhooked := variant{flags: unhookedFlags}
+	control := variant{flags: recommendedFlags, control: true}
 	recommended := variant{flags: recommendedFlags}
 
 	return []trial{
-		{"redis/throttled", control, 5 * time.Minute},
-		{ordinaryLoad, unhooked, 6 * time.Minute},
-		{"redis/throttled", unhooked, 6 * time.Minute},
-		{"nginx/throttled", unhooked, 6 * time.Minute},
-		{"postgresql/throttled", unhooked, 6 * time.Minute},
-		{"redis/persistent", unhooked, time.Minute},
-		{"nginx/persistent", unhooked, time.Minute},
-		{"postgresql/persistent", unhooked, time.Minute},
-		{"redis/short", unhooked, time.Minute},
-		{"nginx/short", unhooked, time.Minute},
+		{"redis/throttled", control, 2 * time.Minute},
 		{ordinaryLoad, recommended, 6 * time.Minute},
-		{"redis/throttled", recommended, 6 * time.Minute},
+		{"redis/throttled", recommended, 4 * time.Minute},
+		{"nginx/throttled", recommended, 4 * time.Minute},
+		{"postgresql/throttled", recommended, 6 * time.Minute},
+		{"redis/persistent", recommended, time.Minute},
+		{"nginx/persistent", recommended, time.Minute},
+		{"postgresql/persistent", recommended, time.Minute},
+		{"redis/short", recommended, time.Minute},
+		{"nginx/short", recommended, time.Minute},
+		{"redis/throttled", variant{flags: allCallsFlags}, 2 * time.Minute},
 	}
 }
 
@@ -92,7 +89,7 @@ func (o *options) listTrials() ([]trial, error) {
 func (o *options) listVariants() []variant {
 	flagSets := o.variants
 	if len(flagSets) == 0 {
-		flagSets = []string{unhookedFlags, recommendedFlags}
+		flagSets = []string{recommendedFlags}
 	}
 
 	var variants []variant
