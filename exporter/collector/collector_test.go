@@ -158,6 +158,7 @@ func fixture() *sampler.Snapshot {
 		Containers: []sampler.Container{bare, full(3), unlimited, unread}, SyscallNames: names, Births: births,
 		Probes: []bpf.Status{
 			{Probe: bpf.ProbeThrottle, Attached: true, Mode: "fentry"}, {Probe: bpf.ProbeSyscalls, Attached: true, Overhead: "hooks every call"},
+			{Probe: bpf.ProbeSecurity, Attached: true, Missing: []string{"mount"}},
 			{Probe: bpf.ProbeRunqueue, Reason: "no", Lost: "waits", Unsupported: true},
 		},
 		Programs: []bpf.ProgramStats{{Probe: bpf.ProbeSyscalls, Program: "sys_enter", Runs: 1000, RunTime: time.Millisecond, Missed: 7}, {Probe: bpf.ProbeThrottle, Program: "unthrottle_enter"}},

@@ -82,9 +82,12 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 	for _, f := range (*m)[firstAdded:] {
 		switch name := strings.TrimPrefix(f.name, prefix); {
 		case p == profileLean && strings.HasPrefix(name, "requests_") && p.omitsMetric(name):
-			f.keeps = func(c *Subject, _ float64, _ []string) bool {
-				return c.RequestsHarmed || c.ToleratedDelay().Seconds > 0
+			f.keeps = func(c *Subject, value float64, labels []string) bool {
+				isDelayed := c.RequestsHarmed || c.ToleratedDelay().Seconds > 0
+				return isDelayed && (!hasThresholds(name) || keepsAllRequests(c, value, labels))
 			}
+		case hasThresholds(name):
+			f.keeps = keepsAllRequests
 		case f.ofContainers && p.omitsMetric(name):
 			f.keeps = func(*Subject, float64, []string) bool { return false }
 		case name == "memory_events_total":
@@ -110,6 +113,12 @@ func (r registration) newCollectorFor(p profile, m *families) update {
 		collectSum(out)
 	}
 }
+
+// hasThresholds reports whether a metric's first label is "than".
+func hasThresholds(metric string) bool { return strings.HasPrefix(metric, "requests_slower_") }
+
+// keepsAllRequests selects the series that cover all requests. No rule, dashboard or finding reads the other thresholds.
+func keepsAllRequests(_ *Subject, _ float64, labels []string) bool { return labels[0] == "0" }
 
 // keepsRefaults selects the containers that have stalled on memory, because the rules need refaults only to
 // judge a stall.

@@ -64,6 +64,17 @@ func TestProductionProfile(t *testing.T) {
 	assert.Contains(t, gather(t, set(fixture(), selection("--profile=production", "--collector.memory"))), prefix+"memory_usage_bytes")
 }
 
+func TestOnlyTheFullProfileCountsRequestsByDuration(t *testing.T) {
+	for flag, thresholds := range map[string]int{"--profile=production": 1, "--profile=full": 12, "--collector.requests": 12} {
+		got := gather(t, set(fixture(), selection(flag)))
+
+		servers := len(got[prefix+"requests_throttled_total"].GetMetric())
+		require.Positive(t, servers)
+		assert.Len(t, got[prefix+"requests_slower_total"].GetMetric(), servers*thresholds, flag)
+		assert.Len(t, got[prefix+"requests_slower_seconds_total"].GetMetric(), 3*servers*thresholds, flag)
+	}
+}
+
 // promtool check metrics uses the same linter.
 func TestEveryProfilePassesTheLinter(t *testing.T) {
 	for _, p := range []profile{profileFull, profileProduction, profileLean} {
