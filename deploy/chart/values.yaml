@@ -121,8 +121,9 @@ exporter:
   resources:
     requests: {cpu: 50m, memory: 176Mi}
     limits: {memory: 384Mi}
-  # GOMEMLIMIT. Keep it below resources.limits.memory, which must also cover the BPF maps.
-  goMemLimit: 128MiB
+  # GOMEMLIMIT, such as 128MiB. If it is empty, the exporter uses half of its container's memory limit, which must
+  # also cover the BPF maps.
+  goMemLimit: ""
   # Run on every node, including tainted ones.
   tolerations: [{operator: Exists}]
   # These labels are required in addition to kubernetes.io/os: linux.

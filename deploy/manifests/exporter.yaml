@@ -56,7 +56,6 @@ spec:
           env:
             - name: NODE_NAME
               valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
-            - {name: GOMEMLIMIT, value: "128MiB"}
             # The flag --whisper.token-file overrides this variable.
             - {name: WHISPER_TOKEN_FILE, value: /var/run/secrets/kernel-gossip/token}
           ports:
