@@ -29,9 +29,8 @@ import (
 // names nor symbolic links can reach anything outside DIR. Only one process at a time can open DIR.
 type Directory struct {
 	storage
-	root    *os.Root
-	lock    *os.File
-	schemas schemas
+	root *os.Root
+	lock *os.File
 
 	reading sync.Mutex                        // guards read
 	read    map[string]map[string]decodedFile // cache of decoded files, by kind and file name
@@ -52,11 +51,6 @@ func OpenDirectory(ctx context.Context, dir string, opts Options) (*Directory, e
 	d := &Directory{root: root, read: map[string]map[string]decodedFile{}}
 	d.storage = newStorage(d, opts)
 	d.exclusive = &sync.Mutex{}
-
-	d.schemas, err = newSchemas()
-	if err != nil {
-		return nil, errors.Join(err, root.Close())
-	}
 
 	d.lock, err = root.Open(".")
 	if err != nil {
@@ -128,9 +122,8 @@ func (d *Directory) list(_ context.Context, kind, namespace string, limit int) (
 }
 
 // Reconcile does for a directory what the controller does in a cluster. It deletes expired objects,
-// ends reports that were not repeated, analyzes findings that users wrote, and recommends the same
-// limit for all replicas. If an object can't be read or written, Reconcile continues with the other
-// objects.
+// ends reports that were not repeated, and recommends the same limit for all replicas. If an object
+// can't be read or written, Reconcile continues with the other objects.
 func (d *Directory) Reconcile(ctx context.Context, keep finding.Retention) error {
 	now := d.opts.Now().UTC()
 	all, err := d.Findings(ctx)
@@ -146,8 +139,8 @@ func (d *Directory) Reconcile(ctx context.Context, keep finding.Retention) error
 	return errors.Join(errs...)
 }
 
-// reconcileFile makes at most one change to a file. It analyzes a finding that a user wrote, deletes
-// an expired object, or updates a KernelWhisper's status.
+// reconcileFile makes at most one change to a file. It deletes an expired object, or updates a
+// KernelWhisper's status.
 func (d *Directory) reconcileFile(ctx context.Context, kind, file string, all Findings, keep finding.Retention, now time.Time) error {
 	defer d.lockBackend()()
 
@@ -156,22 +149,12 @@ func (d *Directory) reconcileFile(ctx context.Context, kind, file string, all Fi
 		return err
 	}
 
-	w, _ := o.(*v1alpha1.KernelWhisper)
-	writtenByUser := w != nil && (w.Spec.Source == "" || w.Spec.Source == v1alpha1.SourceManual)
-	if writtenByUser {
-		if next, changed := finding.AnalyseFile(w, now); changed {
-			err := d.put(ctx, w, next)
-			if err == nil && finding.News(w, next) {
-				d.opts.Recorder.Changed(ctx, next)
-			}
-			return err
-		}
-	}
-
 	if at := keep.ExpiresAt(o); !at.IsZero() && !now.Before(at) {
 		return d.deleteExpired(file, kind)
 	}
-	if w == nil {
+
+	w, isWhisper := o.(*v1alpha1.KernelWhisper)
+	if !isWhisper {
 		return nil
 	}
 

@@ -1,25 +1,19 @@
 package store
 
 import (
-	"bufio"
-	"bytes"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path"
 	"strings"
 
 	"golang.org/x/sys/unix"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/validation"
-	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 )
 
 const (
@@ -28,8 +22,7 @@ const (
 	// Kubernetes names start with a letter or a digit.
 	temporaryPrefix = ".tmp-"
 
-	// maxFileBytes is the maximum size of a file. The limit is needed because users can add their own
-	// files.
+	// maxFileBytes bounds the memory for reading a file that another program has written.
 	maxFileBytes = 4 << 20
 )
 
@@ -79,15 +72,11 @@ func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 		return nil, ignoreMissing(fmt.Errorf("reading %s: %w", file, err))
 	}
 
-	// If the file has several objects, parseFile moves all but the first to their own files.
-	o, err := d.parseFile(kind, file, info.Size(), content)
+	o, err := parseFile(kind, info.Size(), content)
 	if err == nil {
 		o.SetNamespace(namespaceOf(file))
 		o.SetName(nameOf(file))
 		return o, nil
-	}
-	if _, isDiskError := errors.AsType[unix.Errno](err); isDiskError { // The file may be valid.
-		return nil, fmt.Errorf("splitting %s: %w", file, err)
 	}
 
 	d.opts.Logger.Warn("Renamed an invalid file in the store; correct the file and restore its name",
@@ -99,101 +88,21 @@ func (d *Directory) loadObject(kind, file string) (client.Object, error) {
 	return nil, nil
 }
 
-// parseFile returns the first object in a file's content, and moves further objects to their own files.
-func (d *Directory) parseFile(kind, file string, size int64, content []byte) (client.Object, error) {
+// parseFile decodes an object of the given kind. It rejects unknown fields, because the next write would lose them.
+func parseFile(kind string, size int64, content []byte) (client.Object, error) {
 	if size > maxFileBytes {
 		return nil, fmt.Errorf("is larger than %d bytes", maxFileBytes)
 	}
-	first, err := d.splitFile(file, content)
-	if err != nil {
-		return nil, err
-	}
 
 	o := newObject(kind)
-	return o, d.schemas.decode(first, o)
-}
-
-// splitFile moves each YAML document after the first to a separate file, and returns the first
-// document.
-func (d *Directory) splitFile(file string, content []byte) ([]byte, error) {
-	if !bytes.Contains(content, []byte("\n---")) && !bytes.HasPrefix(content, []byte("---")) {
-		return content, nil
-	}
-
-	documents, err := readDocuments(content)
-	if err != nil {
+	if err := yaml.UnmarshalStrict(content, o); err != nil {
 		return nil, err
 	}
-	if len(documents) < 2 {
-		return content, nil
+	if found := o.GetObjectKind().GroupVersionKind(); found != v1alpha1.GroupVersion().WithKind(kind) {
+		return nil, fmt.Errorf("apiVersion and kind: want %s and %s, got %q and %q", v1alpha1.GroupVersion(), kind, found.GroupVersion(), found.Kind)
 	}
 
-	for i, document := range documents[1:] {
-		number := i + 2 // Document 1 stays in the file.
-		newFile, err := d.freeName(file, document, number)
-		if err == nil {
-			err = d.writeFile(newFile, document)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("moving document %d to its own file: %w", number, err)
-		}
-		d.opts.Logger.Info("Split a file with several objects into one file per object", "file", file, "new", newFile)
-	}
-
-	return documents[0], d.writeFile(file, documents[0])
-}
-
-// readDocuments returns the YAML documents that are not empty, including invalid documents.
-func readDocuments(content []byte) ([][]byte, error) {
-	// The reader drops an unterminated last line that exactly fills its buffer.
-	if !bytes.HasSuffix(content, []byte("\n")) {
-		content = append(bytes.Clone(content), '\n')
-	}
-
-	var documents [][]byte
-	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(content)))
-	for {
-		document, err := reader.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			return nil, err
-		}
-		var fields map[string]any
-		if err := yaml.Unmarshal(document, &fields); err != nil || fields != nil {
-			documents = append(documents, document)
-		}
-	}
-
-	return documents, nil
-}
-
-// freeName returns an unused path for the nth document of a file, preferably based on the object's
-// name. A path also counts as unused if the same document was written there before a crash.
-func (d *Directory) freeName(file string, document []byte, n int) (string, error) {
-	names := []string{
-		fmt.Sprintf("%s-%d", nameOf(file), n),
-		nameOf(file) + "-" + strings.ToLower(rand.Text()),
-	}
-
-	var m metav1.PartialObjectMetadata
-	err := yaml.Unmarshal(document, &m)
-	hasValidName := err == nil && len(validation.IsDNS1123Subdomain(m.Name)) == 0 && len(m.Name) <= finding.MaxName
-	if hasValidName {
-		names = append([]string{m.Name}, names...)
-	}
-
-	for _, name := range names {
-		candidate := path.Join(path.Dir(file), name+extension)
-		existing, err := d.root.ReadFile(candidate)
-		alreadyWritten := err == nil && bytes.Equal(existing, document)
-		if errors.Is(err, fs.ErrNotExist) || alreadyWritten {
-			return candidate, nil
-		}
-	}
-
-	return "", fmt.Errorf("all of these file names are taken: %s", strings.Join(names, ", "))
+	return o, nil
 }
 
 // saveObject writes the object to its file.

@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
@@ -60,7 +59,7 @@ status:
 	assert.Equal(t, "web-0-app-kw", b.send(report).Name)
 	mine := b.whisper("web-0-kw")
 	assert.Equal(t, []string{"Mine"}, mine.Spec.Insights)
-	assert.Equal(t, v1alpha1.Columns{Impact: "none measured", SetTo: "1500m"}, mine.Status.Columns)
+	assert.Equal(t, "1500m", mine.Status.Recommendations[0].SuggestedValue)
 
 	assert.ErrorContains(t, b.Accept(t.Context(), podStart(noon())), "a user created the PodBirthCertificate web-0-birth")
 	assert.Equal(t, birth, b.content("shop/podbirthcertificates/web-0-birth.yaml"))
