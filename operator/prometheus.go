@@ -75,7 +75,7 @@ func addPrometheus(app *kingpin.Application, o *prometheusOptions) {
 		StringVar(&o.httpConfig)
 	app.Flag("prometheus.cluster", "This cluster's value of the cluster label, if several clusters share a store. Default: the label's value in the metrics of the operator's own pod.").
 		StringVar(&o.cluster)
-	app.Flag("prometheus.cluster-label", `Name of the label that identifies a cluster in a shared store. Default: any label with "cluster" in its name.`).
+	app.Flag("prometheus.cluster-label", `Name of the label that identifies a cluster in a shared store. Default: "cluster".`).
 		StringVar(&o.clusterLabel)
 	app.Flag("prometheus.window", "Time over which the throttling of workloads is averaged.").
 		Default("1h").DurationVar(&o.window)

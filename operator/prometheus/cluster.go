@@ -1,6 +1,7 @@
 package prometheus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,10 +35,13 @@ const (
 var withinCluster = regexp.MustCompile(`(?i)node|host|instance|zone|pool|rack|arch|replica|shard|pod|container|daemonset|revision|generation|version|chart|` +
 	`(^|_)(os|ip|az|port|endpoint|uid)(_|$)|^(beta_)?kubernetes_io_|^(karpenter|eks_amazonaws|cloud_google|kubernetes_azure)_`)
 
+// namesCluster matches labels such as k8s_cluster_name, but not cluster_autoscaler_enabled.
+var namesCluster = regexp.MustCompile(`(?i)cluster_?(name|id)?$`)
+
 // ClusterOptions tell a Client how to recognize its own cluster in a store that several clusters share.
 type ClusterOptions struct {
-	// Label is the name of the label that identifies a cluster. If it is empty, every label with "cluster" in
-	// its name is considered.
+	// Label is the name of the label that identifies a cluster. If it is empty, the label is "cluster", and a
+	// store whose clusters seem to differ in another label is rejected.
 	Label string
 	// HasPod reports whether the pod exists in this cluster. The function may be nil.
 	HasPod func(ctx context.Context, namespace, name, uid string) (bool, error)
@@ -95,6 +99,10 @@ type locator struct {
 	verified map[model.Fingerprint]bool
 }
 
+func (l *locator) clusterLabel() model.LabelName {
+	return model.LabelName(cmp.Or(l.Label, defaultClusterLabel))
+}
+
 // locateCluster identifies the caller's cluster. It fails rather than risk using the data of another cluster, whose
 // workloads often have the same names.
 func (c *Client) locateCluster(ctx context.Context, id identity, at time.Time) (cluster, error) {
@@ -119,21 +127,37 @@ func (c *Client) locateCluster(ctx context.Context, id identity, at time.Time) (
 
 	// If the store has only one cluster, it is accepted if it is verified below, or if the URL selects it.
 	id.acceptSoleCluster = id.acceptSoleCluster || canVerify || c.filtered
-	found, remaining, err := chooseCluster(targetsOf(all), targetsOf(ownPod), l.Label, id)
-	switch {
-	case err != nil || found.empty:
+	found, remaining, err := chooseCluster(targetsOf(all), targetsOf(ownPod), l.clusterLabel(), id)
+	if err != nil || found.empty {
 		return found, err
-	case canVerify:
-		err = c.verifyTargets(ctx, found, targetsOf(ownPod), at)
-	case l.Label == "" && len(found.names) == 0: // No known label identifies clusters, but another label may.
-		err = remaining.requireOneCluster()
 	}
 
+	switch {
+	case canVerify:
+		err = c.verifyTargets(ctx, found, targetsOf(ownPod), at)
+	case l.Label == "" && len(found.selector) == 0: // Another label may identify clusters.
+		err = remaining.requireOneCluster()
+	case l.Label == "":
+		err = remaining.requireOneClusterName()
+	}
 	if err != nil {
 		return cluster{}, err
 	}
 
+	if l.Label == "" {
+		found.addNames(remaining)
+	}
 	return found, c.checkRecordsAreSeparate(ctx, found, at)
+}
+
+// addNames remembers further labels in which all targets have the same cluster name. These labels reveal the
+// alerts of clusters that share the store, but run no exporters.
+func (c cluster) addNames(own targets) {
+	for _, label := range own.labels() {
+		if values := own.values(label); len(values) == 1 && namesCluster.MatchString(string(label)) {
+			c.names[label] = values[0]
+		}
+	}
 }
 
 // readOwnPod returns the most recent series about the caller's pod, which may be from an earlier call.
@@ -154,142 +178,83 @@ func (c *Client) readOwnPod(ctx context.Context, uid string, at time.Time) (mode
 	return c.locator.ownPods[uid], nil
 }
 
-// chooseCluster identifies the caller's cluster by its labels, and returns the cluster's targets. The
-// argument own holds the targets that measured the caller's pod. The argument label is the value of
-// ClusterOptions.Label.
-func chooseCluster(all, own targets, label string, id identity) (cluster, targets, error) {
-	s := clusterSearch{
-		found:      cluster{selector: model.LabelSet{}, names: model.LabelSet{}, empty: len(all) == 0},
-		candidates: slices.Concat(all, own).clusterLabels(label),
-		all:        all,
-		own:        own,
-	}
-
-	if id.name != "" {
-		searched := s.candidates
-		if label == "" {
-			searched = slices.Concat(s.candidates, all.labels())
-		}
-		if err := s.selectByName(model.LabelValue(id.name), searched); err != nil {
-			return cluster{}, nil, err
-		}
-	}
-
-	hasCustomLabel := label != "" && label != defaultClusterLabel
-	if hasCustomLabel && len(s.found.names) == 0 {
-		s.found.names[s.candidates[0]] = "" // Exclude other clusters' alerts even if no series has the label.
-	}
-
-	if err := s.selectByRemainingLabels(id); err != nil {
+// chooseCluster identifies the caller's cluster by a label, and returns the cluster's targets. The
+// argument own holds the targets that measured the caller's pod.
+func chooseCluster(all, own targets, label model.LabelName, id identity) (cluster, targets, error) {
+	found := cluster{selector: model.LabelSet{}, names: model.LabelSet{}, empty: len(all) == 0}
+	if err := checkName(all, own, label, model.LabelValue(id.name)); err != nil {
 		return cluster{}, nil, err
 	}
 
-	return s.found, s.all, nil
-}
-
-// clusterSearch narrows the targets of a store down to the caller's cluster.
-type clusterSearch struct {
-	found      cluster
-	candidates []model.LabelName // the labels that may identify a cluster, the most likely first
-	all        targets           // the targets that match found.selector
-	own        targets           // the matching targets that measured the caller's pod
-}
-
-// selectLabel adds a label to the cluster's selector, and drops the targets that don't match.
-func (s *clusterSearch) selectLabel(name model.LabelName, value model.LabelValue) {
-	s.found.selector[name] = value
-	s.found.names[name] = value
-
-	remaining := s.all.with(name, value)
-	if len(remaining) < len(s.all) {
-		s.found.shared = true
+	isNamedBeforeFirstScrape := found.empty && id.name != ""
+	if !all.have(label) && !own.have(label) && !isNamedBeforeFirstScrape {
+		// The label may be an external label, which Prometheus adds only to data that it sends elsewhere.
+		if id.name != "" || label != defaultClusterLabel {
+			found.names[label] = model.LabelValue(id.name)
+		}
+		return found, all, nil
 	}
-	s.all = remaining
-	s.own = s.own.with(name, value)
+
+	value, err := findOwnValue(all, own, label, id)
+	if err != nil {
+		return cluster{}, nil, err
+	}
+
+	remaining := all.with(label, value)
+	found.selector[label] = value
+	found.names[label] = value
+	found.shared = len(remaining) < len(all)
+	return found, remaining, nil
 }
 
-// selectByName selects by the first of the labels that has the cluster's name as a value. It fails if
-// the series contradict that name.
-func (s *clusterSearch) selectByName(name model.LabelValue, labels []model.LabelName) error {
-	const fix = "correct or remove " + setCluster
-	seesOwnPod := len(s.own) > 0
-
-	for _, label := range labels {
-		if len(s.all.with(label, name)) == 0 {
-			continue
-		}
-		if seesOwnPod && len(s.own.with(label, name)) == 0 {
-			return &problemError{
-				fmt.Errorf("%s=%q is another cluster: the series about the operator's own pod have %s=%q", label, name, label, s.own[0][label]),
-				fix,
-			}
-		}
-		s.selectLabel(label, name)
+// checkName fails if the series contradict the configured name of the cluster.
+func checkName(all, own targets, label model.LabelName, name model.LabelValue) error {
+	if name == "" || len(all) == 0 {
 		return nil
 	}
 
+	const fix = "correct or remove " + setCluster
+	isInStore := len(all.with(label, name)) > 0
+	mayBeExternal := len(own) > 0 && !own.have(label)
 	switch {
-	case s.found.empty: // There are no series yet, so assume the most likely label.
-		s.selectLabel(s.candidates[0], name)
-	case seesOwnPod && !slices.ContainsFunc(s.candidates, s.own.have):
-		// The cluster's name may be an external label, which Prometheus adds only to data that
-		// it sends elsewhere.
-		s.found.names[s.candidates[0]] = name
-	default:
-		return &problemError{fmt.Errorf("no series is of the cluster %q; %s", name, s.all.describeClusters(s.candidates)), fix}
+	case isInStore && len(own) > 0 && len(own.with(label, name)) == 0:
+		cause := fmt.Errorf("%s=%q is another cluster: the series about the operator's own pod have %s=%q", label, name, label, own[0][label])
+		return &problemError{cause, fix}
+	case isInStore || mayBeExternal:
+		return nil
+	case !all.have(label):
+		return &problemError{fmt.Errorf("no series is of the cluster %q; the series have no label %s", name, label), fix + ", or set " + setClusterLabel}
 	}
 
-	return nil
+	return &problemError{fmt.Errorf("no series is of the cluster %q; the label %s has the values: %s", name, label, formatValues(all.values(label))), fix}
 }
 
-// selectByRemainingLabels finds the cluster's value of each candidate label that is not in the
-// selector yet.
-func (s *clusterSearch) selectByRemainingLabels(id identity) error {
-	for i, name := range s.candidates {
-		_, selected := s.found.selector[name]
-		inUse := s.all.have(name) || s.own.have(name)
-		if selected || !inUse {
-			continue
-		}
-
-		value, err := s.findOwnValue(name, id)
-		if err != nil {
-			return err
-		}
-
-		// The recording rules keep only the first candidate label. Select by another label only if
-		// that is necessary to exclude targets.
-		excludesTargets := len(s.all.with(name, value)) < len(s.all)
-		if i == 0 || excludesTargets {
-			s.selectLabel(name, value)
-		}
-		s.found.names[name] = value
+// findOwnValue returns the value that a label has in the caller's cluster. Without a name and without series
+// about the caller's pod, all targets must have the same value.
+func findOwnValue(all, own targets, label model.LabelName, id identity) (model.LabelValue, error) {
+	name := model.LabelValue(id.name)
+	isNameUsable := name != "" && (len(all) == 0 || len(all.with(label, name)) > 0)
+	if isNameUsable {
+		return name, nil
 	}
-
-	return nil
-}
-
-// findOwnValue returns the value that a label has in the caller's cluster. Without series about the
-// caller's pod, all targets must have the same value.
-func (s *clusterSearch) findOwnValue(name model.LabelName, id identity) (model.LabelValue, error) {
-	if len(s.own) > 0 {
+	if len(own) > 0 {
 		// If only some targets have the label, Max prefers a value to the empty string.
-		return slices.Max(s.own.values(name)), nil
+		return slices.Max(own.values(label)), nil
 	}
 
-	values := s.all.values(name)
+	values := all.values(label)
 	if len(values) > 1 {
 		return "", &problemError{
 			fmt.Errorf("%w: %s", ErrClusters, formatValues(values)),
-			fmt.Sprintf("set %s to this cluster's value of the label %s", setCluster, name),
+			fmt.Sprintf("set %s to this cluster's value of the label %s", setCluster, label),
 		}
 	}
-	if id.acceptSoleCluster || id.name != "" {
+	if id.acceptSoleCluster {
 		return values[0], nil
 	}
 
 	return "", &problemError{
-		fmt.Errorf("all series have the label %s=%q, and none is about the operator's own pod", name, values[0]),
+		fmt.Errorf("all series have the label %s=%q, and none is about the operator's own pod", label, values[0]),
 		"if that is this cluster, set " + setCluster + " to it; otherwise let the store collect this cluster's exporters",
 	}
 }
@@ -370,21 +335,6 @@ func (t targets) labels() []model.LabelName {
 	})
 }
 
-// clusterLabels returns the configured label. If none is configured, it returns "cluster" and all
-// labels with that word in their names.
-func (t targets) clusterLabels(configured string) []model.LabelName {
-	if configured != "" {
-		return []model.LabelName{model.LabelName(configured)}
-	}
-	names := []model.LabelName{defaultClusterLabel}
-	for _, name := range t.labels() {
-		if name != defaultClusterLabel && strings.Contains(strings.ToLower(string(name)), defaultClusterLabel) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
 // requireOneCluster fails if the targets differ in a label that might identify clusters.
 func (t targets) requireOneCluster() error {
 	for _, name := range t.labels() {
@@ -401,14 +351,6 @@ func (t targets) clustersError(label model.LabelName) error {
 		fmt.Errorf("%w, judging by the label %s: %s", ErrClusters, label, formatValues(t.values(label))),
 		fmt.Sprintf("set %s to %s; if all series are of one cluster, set it to %s", setClusterLabel, label, defaultClusterLabel),
 	}
-}
-
-// describeClusters lists the clusters for an error message.
-func (t targets) describeClusters(candidates []model.LabelName) string {
-	if i := slices.IndexFunc(candidates, t.have); i >= 0 {
-		return fmt.Sprintf("the label %s has the values: %s", candidates[i], formatValues(t.values(candidates[i])))
-	}
-	return fmt.Sprintf("the series have no label %s", candidates[0])
 }
 
 func formatValues(values []model.LabelValue) string {

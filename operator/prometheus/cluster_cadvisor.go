@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
@@ -14,9 +13,6 @@ import (
 // cadvisorLabels are the labels that differ between the series of one cluster. A kubelet is often
 // scraped by several jobs.
 const cadvisorLabels = "namespace, pod, container, id, name, image, pod_name, container_name, instance, node, job, service, metrics_path"
-
-// namesCluster matches labels such as k8s_cluster_name, but not cluster_autoscaler_enabled.
-var namesCluster = regexp.MustCompile(`(?i)cluster_?(name|id)?$`)
 
 // CAdvisorMatchers returns the label matchers, without braces, that select one cluster's series of
 // cAdvisor. The store must have the given metric. The argument name is the cluster's name. If that
@@ -32,7 +28,7 @@ func (c *Client) CAdvisorMatchers(ctx context.Context, metric, name string, at t
 
 	// Scrapes of kubelets often copy all labels of the node, so only one label may select series.
 	all := targetsOf(series)
-	label := cmp.Or(c.locator.Label, all.findClusterLabel(model.LabelValue(name)))
+	label := cmp.Or(model.LabelName(c.locator.Label), all.findClusterLabel(model.LabelValue(name)))
 	found, remaining, err := chooseCluster(all, nil, label, identity{name: name, acceptSoleCluster: true})
 	if err != nil || c.locator.Label != "" {
 		return found.labelMatchers(), err
@@ -50,10 +46,10 @@ func (c *Client) CAdvisorMatchers(ctx context.Context, metric, name string, at t
 
 // findClusterLabel returns the label that has the cluster's name as a value. If the name is empty or unknown, it
 // returns a label that gives every target a cluster name. The default label takes precedence.
-func (t targets) findClusterLabel(cluster model.LabelValue) string {
-	for _, label := range slices.Concat(t.clusterLabels(""), t.labels()) {
+func (t targets) findClusterLabel(cluster model.LabelValue) model.LabelName {
+	for _, label := range append([]model.LabelName{defaultClusterLabel}, t.labels()...) {
 		if cluster != "" && len(t.with(label, cluster)) > 0 {
-			return string(label)
+			return label
 		}
 	}
 	if t.have(defaultClusterLabel) {
@@ -63,7 +59,7 @@ func (t targets) findClusterLabel(cluster model.LabelValue) string {
 	for _, label := range t.labels() {
 		isOnAllTargets := len(t.with(label, "")) == 0
 		if isOnAllTargets && namesCluster.MatchString(string(label)) {
-			return string(label)
+			return label
 		}
 	}
 

@@ -1,6 +1,7 @@
 package prometheus
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -40,20 +41,18 @@ func TestChooseCluster(t *testing.T) {
 		"one cluster":                    {all: "job=e", own: "job=e", want: "{}"},
 		"labels of nodes and replicas":   {all: "zone=a prometheus_replica=0 | zone=b prometheus_replica=1", own: "zone=a", want: "{}"},
 		"the usual label":                {all: "cluster=a | cluster=b", own: "cluster=b", want: `{cluster="b"}`},
-		"another label":                  {all: "k8s_cluster_name=a | k8s_cluster_name=b", own: "k8s_cluster_name=a", want: `{k8s_cluster_name="a"}`},
+		"another label":                  {all: "k8s_cluster_name=a | k8s_cluster_name=b", own: "k8s_cluster_name=a", label: "k8s_cluster_name", want: `{k8s_cluster_name="a"}`},
 		"a label that rules would drop":  {all: "cluster=a cluster_id=1 | cluster=b cluster_id=2", own: "cluster=a cluster_id=1", want: `{cluster="a"}`},
-		"two clusters of one name":       {all: "cluster=a cluster_id=1 | cluster=a cluster_id=2", own: "cluster=a cluster_id=2", want: `{cluster="a", cluster_id="2"}`},
 		"own series without the label":   {all: " | cluster=b", own: " ", want: `{cluster=""}`},
 		"a configured label":             {all: "region=a cluster=x | region=b cluster=x", own: "region=b cluster=x", label: "region", want: `{region="b"}`},
-		"a name in any label":            {all: "env=a | env=b", name: "b", want: `{env="b"}`},
 		"a name that is only external":   {all: "job=e", own: "job=e", name: "prod", want: "{}"},
 		"a name before the first scrape": {name: "prod", want: `{cluster="prod"}`},
 		"a misspelled name":              {all: "cluster=prod", name: "prd", fails: `no series is of the cluster "prd"; the label cluster has the values: prod`},
 		"the name of another cluster":    {all: "cluster=a | cluster=b", own: "cluster=a", name: "b", fails: `cluster="b" is another cluster`},
-		"no series about the own pod":    {all: " | cluster_name=b", fails: "several clusters: (no label), b"},
+		"no series about the own pod":    {all: " | cluster=b", fails: "several clusters: (no label), b"},
 		"only another cluster":           {all: "cluster=b", fails: "none is about the operator's own pod"},
 	} {
-		found, remaining, err := chooseCluster(labelSets(c.all), labelSets(c.own), c.label, identity{name: c.name})
+		found, remaining, err := chooseCluster(labelSets(c.all), labelSets(c.own), model.LabelName(cmp.Or(c.label, defaultClusterLabel)), identity{name: c.name})
 		if c.fails != "" {
 			require.ErrorContains(t, err, c.fails, name)
 			continue
@@ -149,6 +148,24 @@ func TestOnlyOwnAlertsAreRead(t *testing.T) {
 		poller, pods := c.store.poller(t, c.parameters, new(time.Now()))
 		poller.Poll(t.Context())
 		assert.Equal(t, c.want, strings.Join(*pods, " "), name)
+	}
+}
+
+func TestAnUnconfiguredClusterLabelIsRejected(t *testing.T) {
+	for label, c := range map[string]struct {
+		store sharedStore
+		name  string
+	}{
+		"k8s_cluster_name": {store: sharedStore{exporters: "k8s_cluster_name=a | k8s_cluster_name=b", own: "k8s_cluster_name=a"}},
+		"cluster_id":       {store: sharedStore{exporters: "cluster=a cluster_id=1 | cluster=a cluster_id=2", own: "cluster=a cluster_id=2"}},
+		"env":              {store: sharedStore{exporters: "env=a | env=b", own: "env=b"}, name: "b"},
+	} {
+		poller, _ := c.store.poller(t, "", new(time.Now()))
+		poller.Cluster = c.name
+
+		problem := poller.Check(t.Context())
+		require.NotNil(t, problem, label)
+		assert.Contains(t, problem.Remedy, "(--prometheus.cluster-label) to "+label)
 	}
 }
 

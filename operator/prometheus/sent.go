@@ -1,7 +1,6 @@
 package prometheus
 
 import (
-	"cmp"
 	"context"
 	"sync"
 	"sync/atomic"
@@ -23,8 +22,7 @@ type recentCluster struct {
 func (p *Poller) IsOfOtherCluster(ctx context.Context, labels map[string]string) bool {
 	known := p.recallCluster(ctx)
 	if known == nil { // The cluster is not identified yet, so rely on the flags.
-		label := model.LabelName(cmp.Or(p.Client.locator.Label, defaultClusterLabel))
-		known = &cluster{names: model.LabelSet{label: model.LabelValue(p.Cluster)}}
+		known = &cluster{names: model.LabelSet{p.Client.locator.clusterLabel(): model.LabelValue(p.Cluster)}}
 	}
 
 	return known.excludes(labels, p.Cluster != "")

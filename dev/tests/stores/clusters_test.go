@@ -40,13 +40,15 @@ func TestTwoClustersInOneStore(t *testing.T) {
 		}},
 		"a label with any name": {`,site="east"`, `,site="west"`, "site", []operator{
 			{label: "site", podUID: "uid-web-east", recommended: "900m"},
-			{name: "west", recommended: "3500m"},
+			{label: "site", name: "west", recommended: "3500m"},
+			{name: "west", problem: `no label cluster.*cluster-label`},
 			{podUID: "uid-web-east", problem: `cluster-label\) to site`},
 			{podUID: "uid-web-east", hasAPIServer: true, problem: `another cluster.*probably site`},
 		}},
 		"rules that drop the label": {"", `,k8s_cluster_name="west"`, "cluster", []operator{
-			{podUID: "uid-web-east", problem: "may mix clusters"},
-			{podUID: "uid-web-west", recommended: "3500m", problem: `no records.*to k8s_cluster_name`},
+			{podUID: "uid-web-east", problem: `cluster-label\) to k8s_cluster_name`},
+			{label: "k8s_cluster_name", podUID: "uid-web-east", problem: "may mix clusters"},
+			{label: "k8s_cluster_name", podUID: "uid-web-west", recommended: "3500m", problem: `no records.*to k8s_cluster_name`},
 		}},
 		"one cluster without the label": {"", `,cluster="west"`, "cluster", []operator{
 			{podUID: "uid-web-east", recommended: "900m", hasAPIServer: true},
