@@ -305,11 +305,11 @@ func TestDeadOperatorNeverSlowsTheExporter(t *testing.T) {
 		events, began := ofPods(containers), time.Now()
 		for range rounds {
 			s.Enqueue(events...)
-			assert.LessOrEqual(t, s.QueueLength(), 100)
+			assert.LessOrEqual(t, s.queue.len(), 100)
 		}
 		assert.Zero(t, time.Since(began), "the fake clock advances only if Enqueue blocks")
 		s.end()
-		assert.Zero(t, s.QueueLength())
+		assert.Zero(t, s.queue.len())
 		got := s.results()
 		assert.Equal(t, rounds*containers, got.superseded+got.dropped, "each event is accounted for: %+v", got)
 		assert.Zero(t, got.delivered)
@@ -346,7 +346,7 @@ func TestShutdownDoesNotWaitForAResponse(t *testing.T) {
 		server := nettest.ServePipe(t, &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-hang })})
 		s := start(t, SenderConfig{Flush: time.Second}, server.Client().Transport)
 		s.send(time.Second, throttledEvent("a", 90))
-		require.Zero(t, s.QueueLength(), "the event is in flight")
+		require.Zero(t, s.queue.len(), "the event is in flight")
 		began := time.Now()
 		s.end()
 		assert.LessOrEqual(t, time.Since(began), time.Second)

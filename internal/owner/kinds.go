@@ -100,12 +100,6 @@ func joinKinds(matches func(traits) bool) string {
 	return strings.Join(names, "|")
 }
 
-// RunKindsPattern returns a regular expression for the kinds that get a new name for each run. A week
-// can have hundreds of thousands of such workloads.
-func RunKindsPattern() string {
-	return joinKinds(func(t traits) bool { return t.batch && !t.recurring })
-}
-
 // RecurringKindsPattern returns [Ref.IsRecurring] as a regular expression for PromQL. It ignores case,
 // because some metric stores don't preserve the case of label values.
 func RecurringKindsPattern() string {

@@ -97,12 +97,7 @@ func describeSidecar(name string, f evidence.Failing) string {
 		return ""
 	}
 
-	subject := "The pod's container " + name
-	if name == "" { // An outdated CRD drops the name.
-		subject = "Another container of the pod"
-	}
-
-	text := fmt.Sprintf("%s was throttled %.0f%% of the time while the probe failed", subject, during)
+	text := fmt.Sprintf("The pod's container %s was throttled %.0f%% of the time while the probe failed", name, during)
 	if before, known := f.SidecarThrottledBeforePercent.Get(); known {
 		text += fmt.Sprintf(", and %.0f%% before", before)
 	}

@@ -3,7 +3,6 @@ package advice
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -157,6 +156,3 @@ func who(p *v1alpha1.Process) string {
 	}
 	return event.Truncate(b.String(), 1024)
 }
-
-// KnownSecurityEvents returns the sorted names of the events that the advice covers.
-func KnownSecurityEvents() []string { return slices.Sorted(maps.Keys(securityKinds())) }

@@ -62,7 +62,7 @@ func TestSecurityReportsTheProcess(t *testing.T) {
 
 func TestEveryKindIsBounded(t *testing.T) {
 	all := map[string]float64{"period_seconds": 60}
-	for _, event := range KnownSecurityEvents() {
+	for event := range securityKinds() {
 		all[event] = 1
 	}
 	a := adviceOn(event.Signal{Head: event.Head{Type: event.TypeSecurityEvent}, Values: all, Process: &event.Process{Event: "mount"}})

@@ -79,7 +79,7 @@ func signalsWithEveryAdvice() []event.Signal {
 		add(event.TypeNetworkIssue, values{"drop_percent": 30, "drops_" + reason: 100})
 	}
 
-	for _, name := range KnownSecurityEvents() {
+	for name := range securityKinds() {
 		add(event.TypeSecurityEvent, values{name: 1})
 	}
 

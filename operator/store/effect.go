@@ -8,30 +8,14 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
-	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // recordsTimeout leaves time to write the finding if exporters are unreachable.
 const recordsTimeout = 5 * time.Second
 
-// RecordReader returns the exporters' records of a workload's container. It may return some records together
-// with an error. If a pod is given and still exists, only that pod is read.
-type RecordReader func(ctx context.Context, c finding.Container, pod string, span event.Span) ([]event.Record, error)
-
-// UseRecords lets the store measure the effect of a new CPU limit, and find what used the quota. It may be
+// UseExporters lets the store measure the effect of a new CPU limit, and find what used the quota. It may be
 // called while the store runs.
-func (s *storage) UseRecords(read RecordReader) {
-	s.UseExporters(func(ctx context.Context, q verdict.RecordQuery, visit func(event.Record)) error {
-		records, err := read(ctx, finding.Container{Workload: q.Workload, Name: q.Container}, q.Pod, q.Span)
-		for _, r := range records {
-			visit(r)
-		}
-		return err
-	})
-}
-
-// UseExporters is like UseRecords, but tells the reader which nodes to ask. It is for the operator itself.
 func (s *storage) UseExporters(read verdict.RecordReader) { s.readRecords.Store(&read) }
 
 // queryReplicas returns a query for the nodes of the given replicas.

@@ -57,19 +57,10 @@ func (k *Kubernetes) listWhispers(ctx context.Context, kind, namespace string) (
 	var list client.ObjectList = &v1alpha1.KernelWhisperList{}
 	if kind == v1alpha1.WorkloadWhisperKind {
 		list = &v1alpha1.WorkloadWhisperList{}
-		// Check with the API server first, because the cluster's CRDs and RBAC rules may be older
-		// than the operator. The cache would block on a kind that it cannot list.
-		if !k.canListWorkloads.Load() {
-			if err := k.client.List(ctx, list, client.Limit(1)); err != nil {
-				k.opts.Logger.DebugContext(ctx, "Failed to list WorkloadWhispers", "err", err)
-				return nil, nil
-			}
-			k.canListWorkloads.Store(true)
-		}
 	}
 
 	err := (*cache).List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
-	if err != nil && !meta.IsNoMatchError(err) {
+	if err != nil {
 		return nil, fmt.Errorf("listing each %s: %w", kind, err)
 	}
 

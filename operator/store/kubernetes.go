@@ -46,13 +46,11 @@ const (
 // most 32 per replica) may exceed the limits.
 type Kubernetes struct {
 	storage
-	client   client.Client
-	cache    atomic.Pointer[client.Reader] // the manager's cache of findings, which may be stale
-	nodes    *cache.LRUExpireCache         // maps a pod's UID to its node
-	podTeams *cache.LRUExpireCache         // maps a pod's UID to its team
-	// canListWorkloads is true once the operator has succeeded in listing WorkloadWhispers.
-	canListWorkloads atomic.Bool
-	templates        *podtemplate.Reader
+	client    client.Client
+	cache     atomic.Pointer[client.Reader] // the manager's cache of findings, which may be stale
+	nodes     *cache.LRUExpireCache         // maps a pod's UID to its node
+	podTeams  *cache.LRUExpireCache         // maps a pod's UID to its team
+	templates *podtemplate.Reader
 	// readVersion reads the version of Kubernetes, and may be nil. The field versions caches the
 	// result.
 	readVersion func() (string, error)
@@ -80,7 +78,7 @@ func (k *Kubernetes) UseCache(whispers client.Reader) (done func()) {
 // Ready lists one object of each kind. That succeeds only if the API server is reachable, the CRDs
 // are installed, and the operator may read the objects.
 func (k *Kubernetes) Ready(ctx context.Context) error {
-	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind} {
+	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind, v1alpha1.WorkloadWhisperKind} {
 		if _, _, err := k.list(ctx, kind, "", 1); err != nil {
 			return classifyError(err)
 		}

@@ -11,6 +11,7 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/exporterstest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
@@ -18,14 +19,14 @@ func TestFindingWithoutEventsShowsWhatUsedTheQuota(t *testing.T) {
 	b := inDirectory(t)
 	report := tooLow(t)
 	queries := 0
-	b.directory.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+	b.directory.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 		queries++
 		return []event.Record{{Containers: []event.ContainerRecord{
 			{CPULimit: report.Evidence.CPULimitCores},
 			{CPULimit: report.Evidence.CPULimitCores, QuotaUse: &event.QuotaUse{Samples: 200}},
 			{CPULimit: new(0.001), QuotaUse: &event.QuotaUse{Samples: 900}},
 		}}}, nil
-	})
+	}).Visit)
 
 	w := b.sendWorkload(report)
 	assert.Zero(t, queries, "a sender does not wait for exporters")
@@ -44,11 +45,11 @@ func TestFindingWithoutEventsShowsWhatUsedTheQuota(t *testing.T) {
 func TestUnreachableExportersAreQueriedLessOften(t *testing.T) {
 	b := inDirectory(t)
 	queries := 0
-	b.directory.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+	b.directory.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 		queries++
 		b.pass(5 * time.Second)
 		return nil, errors.New("timeout")
-	})
+	}).Visit)
 
 	w := b.sendWorkload(tooLow(t))
 	for range 60 {
@@ -62,9 +63,9 @@ func TestAWorkloadsFindingBeginsWithItsMeasuredFix(t *testing.T) {
 	b := inDirectory(t)
 	report := tooLow(t)
 	use := &event.QuotaUse{Samples: 200, GCPercent: 86, Groups: []event.QuotaGroup{{Kind: event.QuotaJVMGC, Percent: 90}}}
-	b.directory.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+	b.directory.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 		return []event.Record{{Containers: []event.ContainerRecord{{CPULimit: report.Evidence.CPULimitCores, QuotaUse: use}}}}, nil
-	})
+	}).Visit)
 
 	unmeasured := b.sendWorkload(report)
 	for range 2 {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/exporterstest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
@@ -34,7 +35,7 @@ func TestAThrottledBootDoesNotUndoAFix(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "Deployment", interval)
 			w.check(step{wait(0), throttled}, "before the fix")
-			w.store.UseRecords(w.recordBoot)
+			w.store.UseExporters(exporterstest.Reader(w.recordBoot).Visit)
 
 			for rollout := range 2 {
 				rollOut(needed)(w)

@@ -13,6 +13,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/exporterstest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
@@ -176,10 +177,10 @@ func TestAFixGetsItsResult(t *testing.T) {
 
 			changed := w.now
 			var lastRead time.Time
-			w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+			w.store.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 				lastRead = w.now
 				return recordNewPod(changed, w.now, c.perSecond), nil
-			})
+			}).Visit)
 			w.setTemplate(needed)
 			w.deletePods()
 			w.startPod()

@@ -13,6 +13,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/exporterstest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
@@ -127,13 +128,13 @@ func TestAnEarlyFixGetsTheEarlierLatency(t *testing.T) {
 		require.Equal(t, c.state, w.state(), name)
 
 		changed := w.now
-		w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+		w.store.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 			old := recordNewPod(changed.Add(-time.Minute), changed, 4)[0].Containers[2]
 			old.PodName = "web-1"
 			old.CPULimit = new(0.2)
 			current := recordNewPod(changed, w.now, 4)[0].Containers[2]
 			return []event.Record{{Containers: []event.ContainerRecord{old, current}}}, nil
-		})
+		}).Visit)
 		rollOut(needed)(w)
 		w.pass(12 * time.Minute)
 
@@ -159,11 +160,11 @@ func TestQueuedWorkIsRememberedAndGetsAResult(t *testing.T) {
 		assert.Equal(t, "queued ~300ms", w.summary().Columns().Impact)
 
 		changed := w.now
-		w.store.UseRecords(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
+		w.store.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 			run := recordNewPod(changed, w.now, 4)[0].Containers[2] // Its requests are health checks.
 			run.QueueSeconds = new(0.004)
 			return []event.Record{{Containers: []event.ContainerRecord{run}}}, nil
-		})
+		}).Visit)
 		rollOut(needed)(w)
 		w.pass(12 * time.Minute)
 		assert.Equal(t, "The queue time, including any background work, went from about 300 ms to about 4 ms.", w.summary().Result()[0])

@@ -71,7 +71,7 @@ func TestOperatorOnARealAPIServer(t *testing.T) {
 		at := len(b.whispers(t, ns))
 		require.Less(t, at, events, "the kill came too late to prove anything")
 		b.startWith(t, b.server.Kubeconfig(), address, room)
-		require.Eventually(t, func() bool { return sender.QueueLength() == 0 }, 90*time.Second, 100*time.Millisecond)
+		require.Eventually(t, func() bool { return len(b.whispers(t, ns)) >= events }, 90*time.Second, time.Second)
 		end()
 		require.NoError(t, <-ended)
 		t.Logf("%d of %d findings were stored when the operator was killed", at, events)

@@ -128,7 +128,7 @@ func (c *cluster) sendEvents() {
 	}
 }
 
-// readRecords is a store.RecordReader. Each pod has a node of its own.
+// readRecords is an exporterstest.Reader. Each pod has a node of its own.
 func (c *cluster) readRecords(_ context.Context, of finding.Container, podName string, span event.Span) (all []event.Record, _ error) {
 	for _, p := range c.probes {
 		if p.Workload != of.Workload.String() || (podName != "" && podName != p.PodName) {

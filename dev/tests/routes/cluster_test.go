@@ -190,7 +190,7 @@ func (c *cluster) runPrometheus() {
 	}
 }
 
-// readRecords is a store.RecordReader. The record passes through JSON, as it does on the network.
+// readRecords is an exporterstest.Reader. The record passes through JSON, as it does on the network.
 func (c *cluster) readRecords(_ context.Context, of finding.Container, podName string, span event.Span) ([]event.Record, error) {
 	query := record.Query{Namespace: namespace, Workload: of.Workload.String(), Pod: podName, Start: span.Start, End: span.End}
 	body, err := json.Marshal(c.recorder.Record(query))

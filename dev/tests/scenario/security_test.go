@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
@@ -85,7 +86,8 @@ func (m securityCase) reported(t T, w *v1alpha1.KernelWhisper) {
 func (e *env) securityCount(t T, p *corev1.Pod, m securityCase, want int) {
 	e.until(t, time.Minute, "the security events of "+p.Name, func(t T) {
 		s := e.scrape(t)
-		for _, event := range advice.KnownSecurityEvents() {
+		for kind := range bpf.SecurityEvents {
+			event := kind.String()
 			n, there := s.value(securityMetric, appOf(p), "event", event, "allowed", "false")
 			require.True(t, event != m.event || n == float64(want), "%s is counted %g times, not %d", event, n, want)
 			require.True(t, event == m.event || !there, "%s is counted %g times", event, n)

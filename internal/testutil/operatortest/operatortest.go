@@ -19,6 +19,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/exporterstest"
 	"github.com/kernel-gossip/kernel-gossip/operator/controller"
 	"github.com/kernel-gossip/kernel-gossip/operator/enrich"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
@@ -31,7 +32,7 @@ import (
 type Options struct {
 	Now        func() time.Time
 	Prometheus http.RoundTripper
-	Records    store.RecordReader
+	Records    exporterstest.Reader
 }
 
 // Operator is one run of the operator. To restart the operator, call Start again with the same API server.
@@ -57,7 +58,7 @@ func Start(t *testing.T, api *apitest.Server, options Options) *Operator {
 	o.store = store.NewKubernetes(t.Context(), api, store.Options{Polled: options.Prometheus != nil, TeamLabel: owner.TeamLabel, Metrics: store.NewMetrics(registry), Now: now, Logger: log})
 	o.store.UseCache(api)
 	if options.Records != nil {
-		o.store.UseRecords(options.Records)
+		o.store.UseExporters(options.Records.Visit)
 	}
 
 	o.annotations = &controller.BatchFilter{Next: o.store, API: api, TeamLabel: owner.TeamLabel, Now: now, Logger: log}
