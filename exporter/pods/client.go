@@ -89,7 +89,10 @@ func (c *APIClient) Metadata(ctx context.Context, of owner.Ref) (metav1.ObjectMe
 	}
 
 	const onlyMetadata = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
-	body, err := request.SetHeader("Accept", onlyMetadata).Param("resourceVersion", "0").DoRaw(ctx)
+	request = request.SetHeader("Accept", onlyMetadata).Param("resourceVersion", "0")
+
+	// client-go would repeat each response with status 429 ten times. SettingsCache backs off instead.
+	body, err := request.MaxRetries(0).DoRaw(ctx)
 	if err != nil {
 		return metav1.ObjectMeta{}, err
 	}

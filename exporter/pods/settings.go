@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -22,6 +23,9 @@ const (
 	// retryAfter applies after a failed read.
 	retryAfter  = 30 * time.Second
 	readTimeout = 10 * time.Second
+	// After a failure of the API server, all reads pause. The pause doubles with each failure in a row.
+	firstPause = time.Second
+	maxPause   = 2 * time.Minute
 	// forgetAfter keeps the values of a calm workload, whose next incident may begin while the API server is down.
 	forgetAfter = 24 * time.Hour
 )
@@ -56,6 +60,9 @@ type SettingsCache struct {
 	mu sync.Mutex
 	// objects also has the namespaces, as references without a kind.
 	objects map[owner.Ref]*cachedSettings
+	// pause is 0 if the API server has responded to the last read.
+	pause       time.Duration
+	pausedUntil time.Time
 }
 
 type cachedSettings struct {
@@ -123,13 +130,16 @@ func (c *SettingsCache) askFor(object owner.Ref) *cachedSettings {
 func (c *SettingsCache) Run(ctx context.Context) error {
 	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		for _, object := range c.listDue() {
-			c.read(ctx, object)
+			if responded := c.read(ctx, object); !responded {
+				return
+			}
 		}
 	}, time.Second)
 	return nil
 }
 
-// listDue also forgets old objects. A Job never returns, so it goes as soon as nobody asks about it.
+// listDue returns the objects to read now, the most overdue first. It also forgets old objects. A Job never
+// returns, so it goes as soon as nobody asks about it.
 func (c *SettingsCache) listDue() (due []owner.Ref) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -143,11 +153,22 @@ func (c *SettingsCache) listDue() (due []owner.Ref) {
 			delete(c.objects, object)
 		}
 	}
+
+	if c.pause > readTimeout { // No verdict waits for the end of an outage.
+		for _, object := range due {
+			c.objects[object].wasRead = true
+		}
+	}
+	if time.Now().Before(c.pausedUntil) {
+		return nil
+	}
+
+	slices.SortFunc(due, func(a, b owner.Ref) int { return c.objects[a].dueAt.Compare(c.objects[b].dueAt) })
 	return due
 }
 
-// read keeps the last values after an error.
-func (c *SettingsCache) read(ctx context.Context, object owner.Ref) {
+// read keeps the last values after an error. It returns false if the API server has failed.
+func (c *SettingsCache) read(ctx context.Context, object owner.Ref) (responded bool) {
 	limited, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	metadata, err := c.api.Metadata(limited, object)
@@ -171,6 +192,16 @@ func (c *SettingsCache) read(ctx context.Context, object owner.Ref) {
 		cached.Settings = c.parse(metadata)
 		cached.dueAt = time.Now().Add(rereadAfter)
 	}
+
+	if !hasFailed || cached.isForbidden {
+		c.pause = 0
+		return true
+	}
+
+	const jitter = 0.5 // The nodes of a cluster must not return all at once.
+	c.pause = min(max(2*c.pause, firstPause), maxPause)
+	c.pausedUntil = time.Now().Add(wait.Jitter(c.pause, jitter))
+	return false
 }
 
 // parse ignores invalid values, because the operator reports them.

@@ -3,11 +3,13 @@ package pods
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -30,6 +32,7 @@ type annotatedObjects struct {
 	mu     sync.Mutex
 	values map[owner.Ref]string
 	err    error
+	only   owner.Ref // If only is set, err applies to no other object.
 	reads  int
 }
 
@@ -38,7 +41,10 @@ func (a *annotatedObjects) Metadata(_ context.Context, of owner.Ref) (metav1.Obj
 	defer a.mu.Unlock()
 
 	a.reads++
-	return metav1.ObjectMeta{Annotations: map[string]string{delay.Annotation: a.values[of]}}, a.err
+	if a.err != nil && (a.only == owner.Ref{} || a.only == of) {
+		return metav1.ObjectMeta{}, a.err
+	}
+	return metav1.ObjectMeta{Annotations: map[string]string{delay.Annotation: a.values[of]}}, nil
 }
 
 func (a *annotatedObjects) change(edit func()) {
@@ -118,13 +124,80 @@ func TestThresholdsFollowTheAPIServer(t *testing.T) {
 		api.change(func() {
 			api.err = apierrors.NewForbidden(schema.GroupResource{Resource: "deployments"}, "web", errors.New("no role"))
 		})
-		askFor(t, cache, web, time.Minute)
+		askFor(t, cache, web, 2*maxPause)
 		assert.True(t, cache.IsForbidden())
 
 		time.Sleep(forgetAfter + time.Minute)
 		assert.Empty(t, cache.listDue())
 		assert.Empty(t, cache.objects)
 	})
+}
+
+func TestReadsBackOffWhileTheAPIServerFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		api := &annotatedObjects{values: map[owner.Ref]string{}, err: apierrors.NewTooManyRequests("overloaded", 1)}
+		for i := range 110 {
+			api.values[owner.NewRef(fmt.Sprint("team-", i%20), "Deployment", fmt.Sprint("web-", i))] = "1s"
+		}
+		cache := startCache(t, api)
+		askForAll := func(span time.Duration) (known, read int) {
+			for range span / time.Second {
+				time.Sleep(time.Second)
+				synctest.Wait()
+
+				known, read = 0, 0
+				for workload := range api.values {
+					s, isKnown := cache.Of(workload)
+					if isKnown {
+						known++
+					}
+					if s.Threshold.MaxSeconds == 1 {
+						read++
+					}
+				}
+			}
+			return known, read
+		}
+
+		known, _ := askForAll(30 * time.Second)
+		assert.Equal(t, 110, known, "the defaults apply during the outage")
+
+		askForAll(10 * time.Minute)
+		api.change(func() {
+			assert.LessOrEqual(t, api.reads, 13, "a healthy API server would have got 780 requests")
+			api.err = nil
+		})
+
+		_, read := askForAll(2 * maxPause)
+		assert.Equal(t, 110, read)
+	})
+}
+
+func TestOneFailingObjectDoesNotBlockOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		broken, web := owner.NewRef("shop", "Rollout", "broken"), owner.NewRef("shop", "Deployment", "web")
+		api := &annotatedObjects{values: map[owner.Ref]string{web: "1s"}, err: errors.New("the conversion webhook failed"), only: broken}
+		cache := startCache(t, api)
+
+		askFor(t, cache, broken, 30*time.Minute)
+		assert.InDelta(t, 1, askFor(t, cache, web, 15*time.Second), 0)
+	})
+}
+
+func TestARejectedReadIsNotRepeated(t *testing.T) {
+	var requests atomic.Int64
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		requests.Add(1)
+		w.Header().Set("Retry-After", "0")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	t.Cleanup(server.Close)
+	client, err := NewAPIClient(&rest.Config{Host: server.URL})
+	require.NoError(t, err)
+
+	_, err = client.Metadata(t.Context(), owner.Ref{Namespace: "shop"})
+	assert.True(t, apierrors.IsTooManyRequests(err), err)
+	assert.EqualValues(t, 1, requests.Load())
 }
 
 func TestAnnotationsAreReadAsMetadata(t *testing.T) {
