@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -56,10 +57,14 @@ func (s *fixSelection) liveWorkloads(ctx context.Context) func(manifest.ID) podt
 // liveObject returns the cluster's version of a rendered object, or nil if the object does not
 // exist in the cluster.
 func (s *fixSelection) liveObject(ctx context.Context, o *manifest.Object) (*unstructured.Unstructured, error) {
+	return s.liveObjectIn(ctx, o, s.namespaceOf(o.ObjectID))
+}
+
+func (s *fixSelection) liveObjectIn(ctx context.Context, o *manifest.Object, namespace string) (*unstructured.Unstructured, error) {
 	live := &unstructured.Unstructured{}
 	live.SetAPIVersion(yamledit.Text(o.Root, "apiVersion"))
 	live.SetKind(o.Kind)
-	err := s.api.Get(ctx, client.ObjectKey{Namespace: s.namespaceOf(o.ObjectID), Name: o.Name}, live)
+	err := s.api.Get(ctx, client.ObjectKey{Namespace: namespace, Name: o.Name}, live)
 	switch {
 	case err == nil:
 		return live, nil
@@ -84,8 +89,9 @@ func liveContainer(live *unstructured.Unstructured, container string) *manifest.
 const causesOfDrift = "the checkout may be out of date or belong to another environment"
 
 // checkDrift reports whether a rendered container has the same CPU and memory in the cluster. A
-// difference is an error, unless the user has allowed it. The live container may be nil.
-func (s *fixSelection) checkDrift(rendered, live *manifest.Container) (matches bool, err error) {
+// difference is an error, unless the user has allowed it. The live container may be nil. The explained
+// values, such as "CPU limit", may differ.
+func (s *fixSelection) checkDrift(rendered, live *manifest.Container, explained ...string) (matches bool, err error) {
 	live = cmp.Or(live, &manifest.Container{})
 	for _, r := range []struct{ name, noun string }{{"cpu", "CPU"}, {"memory", "memory"}} {
 		for _, section := range []string{"limit", "request"} {
@@ -97,7 +103,8 @@ func (s *fixSelection) checkDrift(rendered, live *manifest.Container) (matches b
 			// a template.
 			isVariable := want == nil && text != ""
 			mayBeDefaulted := want == nil && rendered.Kind == "Pod"
-			if manifest.Same(want, got) || isVariable || mayBeDefaulted {
+			isExplained := slices.Contains(explained, r.noun+" "+section)
+			if manifest.Same(want, got) || isVariable || mayBeDefaulted || isExplained {
 				continue
 			}
 

@@ -67,6 +67,9 @@ func (s *fixSelection) chooseTargets(ctx context.Context) error {
 	if s.Name != "" && s.hasRequestStep {
 		return fmt.Errorf("the finding about %s recommends a CPU request, not a limit; add --request", selected[0].ObjectID)
 	}
+	for _, c := range selected {
+		s.warnAboutHigherLiveLimit(ctx, c)
+	}
 	if s.Name != "" {
 		id := selected[0].ObjectID
 		return fmt.Errorf("%s has no finding with a recommended CPU limit in namespace %s; check --namespace, or choose the limit yourself with --limit", id, s.namespaceOf(id))
@@ -256,7 +259,9 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 			}
 		}
 
-		found = slices.DeleteFunc(found, func(w *source.Workload) bool { return w.SetTo == "" })
+		found = slices.DeleteFunc(found, func(w *source.Workload) bool {
+			return w.SetTo == "" && !s.missesLiveChange(ctx, c, w)
+		})
 		if len(found) == 0 || seen[c.ID] {
 			continue
 		}
@@ -271,11 +276,23 @@ func (s *fixSelection) chooseByFindings(ctx context.Context) error {
 // addRecommendedLimit turns the finding of a selected container into a target or a refusal. For any
 // other container, it only records the recommended limit.
 func (s *fixSelection) addRecommendedLimit(ctx context.Context, c *manifest.Container, found []*source.Workload) {
-	target, err := s.recommendedTarget(ctx, c, found)
+	chooseTarget := s.recommendedTarget
+	evidence := s.fixEvidence
+	if s.missesLiveChange(ctx, c, found[0]) {
+		chooseTarget = s.targetAfterLiveChange
+		evidence = func(w *source.Workload) []string { return s.describeLiveChange(ctx, c, w) }
+	}
+
+	var target *fix.Target
+	err := checkUsable(found)
+	if err == nil {
+		target, err = chooseTarget(ctx, c, found[0])
+	}
+
 	switch {
 	case err == nil && s.isSelected(c):
 		s.targets = append(s.targets, *target)
-		s.evidence[c.ID] = s.fixEvidence(found[0])
+		s.evidence[c.ID] = evidence(found[0])
 	case err == nil:
 		s.recommended = append(s.recommended, *target)
 	case s.isSelected(c):
@@ -291,19 +308,24 @@ func (s *fixSelection) findingsAbout(ctx context.Context, c *manifest.Container,
 	return source.Target{Kind: c.Kind, Name: c.Name}.FindWith(ctx, s.templates, sameContainer)
 }
 
+// checkUsable fails unless a container has one verified finding. found has one entry for each namespace with a finding.
+func checkUsable(found []*source.Workload) error {
+	switch {
+	case len(found) > 1:
+		return errSeveralNamespaces(found)
+	case found[0].Unverified:
+		return errors.New("the finding is unverified, because its sender was not authenticated; to choose the limit yourself, add --limit")
+	}
+	return nil
+}
+
 // recommendedTarget returns the limit that a container's finding recommends. If that limit must not be applied
-// to this checkout, the error explains why. found must not be empty, and has one entry for each namespace with
-// such a finding.
-func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Container, found []*source.Workload) (*fix.Target, error) {
-	w := found[0]
+// to this checkout, the error explains why.
+func (s *fixSelection) recommendedTarget(ctx context.Context, c *manifest.Container, w *source.Workload) (*fix.Target, error) {
 	limit := manifest.Quantity(w.SetTo)
 	rendered := c.CPU(manifest.Limits)
 	isVariable := rendered == nil && c.CPUText(manifest.Limits) != ""
 	switch {
-	case len(found) > 1:
-		return nil, errSeveralNamespaces(found)
-	case w.Unverified:
-		return nil, errors.New("the finding is unverified, because its sender was not authenticated; to choose the limit yourself, add --limit")
 	case limit == nil || limit.Sign() <= 0:
 		return nil, fmt.Errorf("the finding recommends %q, which is not a CPU limit", w.SetTo)
 	case manifest.Same(rendered, limit), isVariable:
