@@ -103,6 +103,8 @@ func (p Plugin) addFindings(ctx context.Context, t source.Target, all []*source.
 	if w := findLimitOwner(&a.Answer, found); w != nil {
 		useWorkloadsLimit(&a.Answer, w)
 		concludeAfterFix(a, w)
+	} else {
+		dropLimit(&a.Answer)
 	}
 	live := source.NewLiveReader(p.API)
 	live.DropOutdatedAdvice(ctx, &a.Answer)
@@ -165,37 +167,35 @@ func concludeAfterFix(a *output.Why, w *source.Workload) {
 	}
 }
 
-// useWorkloadsLimit replaces the CPU limit that the answer recommends for one pod. The workload's
-// recommendation is based on all replicas.
+// useWorkloadsLimit puts the workload's recommendation into the answer, which has no CPU limit of its own.
 func useWorkloadsLimit(a *why.Answer, w *source.Workload) {
 	adviceIndex := slices.IndexFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit)
 	if adviceIndex < 0 {
 		return
 	}
 
-	if w.Problem(summary.LimitTooHigh) != nil { // The throttling was rare enough for the week's budget.
-		a.DropAdviceAboutLimit()
-		return
-	}
-	if w.SetTo != "" {
+	// If the limit is too high, the throttling was rare enough for the week's budget.
+	if w.SetTo != "" && w.Problem(summary.LimitTooHigh) == nil {
 		a.Recommendations[adviceIndex] = *w.Advice()
 		return
 	}
-	if w.ChangedLimitCores != nil { // The short answer says that the limit has changed.
-		a.DropAdviceAboutLimit()
-		return
-	}
 
-	if len(w.Changes) == 0 {
+	a.DropAdviceAboutLimit()
+	if len(w.Changes) == 0 || w.ChangedLimitCores != nil { // In the second case, the short answer says that the limit has changed.
 		return
 	}
 
 	lastChange := w.Changes[len(w.Changes)-1]
 	if lastChange.ObservedAt.After(a.Start) && raisesLimit(lastChange) {
-		// The pod ran with the old limit, and a rollout has since replaced it. Remove the
-		// advice, because advice based on the old limit could lower the current limit.
-		a.DropAdviceAboutLimit()
 		a.Summary += " Since then, " + workload.Summary(lastChange) + "."
+	}
+}
+
+// dropLimit removes the advice against throttling from the answer about a container without a finding.
+func dropLimit(a *why.Answer) {
+	if slices.ContainsFunc(a.Recommendations, v1alpha1.Recommendation.SetsCPULimit) {
+		a.DropAdviceAboutLimit()
+		a.Summary += " No finding that you can read recommends a higher CPU limit."
 	}
 }
 

@@ -1,6 +1,8 @@
 package plugin
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,7 +62,36 @@ func TestWhyGivesNoAdviceForALimitThatARolloutHasRaised(t *testing.T) {
 	before := ask(changed.Add(-time.Hour))
 	assert.Empty(t, before.Recommendations)
 	assert.Contains(t, before.Summary, "Since then, the CPU limit went from 200m to 4000m.")
-	assert.Len(t, ask(changed.Add(time.Hour)).Recommendations, 2)
+	assert.Empty(t, ask(changed.Add(time.Hour)).Summary)
+}
+
+func TestWhyHasNoLimitWithoutAFinding(t *testing.T) {
+	a := output.Why{Zone: time.UTC, Answer: why.Answer{Namespace: "shop", Workload: "deployment/db", Container: "app", Causes: []why.Cause{{Name: advice.ByLimit}}}}
+	a.Recommendations = []v1alpha1.Recommendation{{Action: advice.IncreaseCPULimits, SuggestedValue: "200m"}, {Action: advice.AllowBurst}}
+
+	Plugin{Cluster: &source.Cluster{API: cluster(t)}}.addFindings(t.Context(), source.Target{Kind: "deployment", Name: "db"}, nil, &a)
+
+	assert.Empty(t, a.Recommendations)
+	assert.Contains(t, a.Summary, "No finding that you can read recommends a higher CPU limit.")
+}
+
+func TestWhyBeginsWithTheLargestCause(t *testing.T) {
+	throttled := why.Cause{Name: advice.ByLimit, PerSecond: 0.083}
+	for waited, want := range map[float64]string{
+		0.439: `(?s)^The explanation.*439 ms waiting for a CPU, 83 ms throttled.*To do .*Move the pod.*To do .*as described below.*1100m`,
+		0.011: `(?s)1100m.*The explanation.*83 ms throttled, 11 ms waiting for a CPU.*To do .*as described above.*To do .*Move the pod`,
+	} {
+		a := output.Why{Zone: time.UTC, Current: &source.Workload{Summary: *summary.All(nil, []*v1alpha1.WorkloadWhisper{webFinding(0)})[0]}}
+		a.Summary = "The explanation."
+		a.PerSecond = map[string]float64{advice.ByLimit: throttled.PerSecond, advice.ByNeighbour: waited}
+		a.Causes = []why.Cause{throttled, {Name: advice.ByNeighbour, PerSecond: waited}}
+		slices.SortFunc(a.Causes, func(a, b why.Cause) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
+		a.Recommendations = []v1alpha1.Recommendation{{Action: advice.SpreadLoad, Reason: "Move the pod."}}
+
+		var out strings.Builder
+		require.NoError(t, output.Printer{Out: &out}.Why(a))
+		assert.Regexp(t, want, out.String())
+	}
 }
 
 func TestWhyPointsToWorkloadsThatWereHarmedThen(t *testing.T) {

@@ -8,10 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/cheaper"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 )
 
@@ -35,6 +38,9 @@ const (
 	minCoveredShare = 0.95
 	// maxListedContainers is the maximum number of containers in an answer about a node.
 	maxListedContainers = 10
+
+	// limitIsInFinding marks the place at which the plugin inserts the workload's recommendation.
+	limitIsInFinding = "If the workload needs a higher CPU limit, its finding has the recommended limit."
 )
 
 // Question asks why something was slow.
@@ -196,6 +202,7 @@ func Explain(record event.Record, workload []event.Record, span Span, visible fu
 	a.Requests = sumRequests(a.Steps)
 	queue := p.findQueue(a.Requests, causes, span)
 	a.Elsewhere = !queue.missed.IsReported() && hasOnlyTimedCauses(f) && a.delaysExplainLittle()
+	wait := a.findLargerWait(f, causes)
 
 	switch {
 	case a.Elsewhere:
@@ -203,12 +210,39 @@ func Explain(record event.Record, workload []event.Record, span Span, visible fu
 	case len(causes) == 0:
 		a.explainNoCause(p, f, visible)
 		a.Summary += describeUnmeasured(f) + describeRequests(a.Requests, queue)
+	case wait != nil:
+		a.Causes = append(a.Causes, *wait)
+		a.Summary = fmt.Sprintf("%s lost the most time to waiting: %s. In addition, %s.", a.Pod, wait.Summary, causes[0].Summary) + describeRequests(a.Requests, queue)
 	default:
 		a.Summary = causes[0].Sentence(a.Pod) + "." + describeSecondCause(causes) + describeRequests(a.Requests, queue)
 	}
 
 	a.addCauses(causes, f.Evidence.CPULimitCores, p.Containers[0].CPULimit)
 	return a
+}
+
+// findLargerWait returns waiting for a CPU that is below the threshold of a cause, but costs more than every cause. The
+// threshold for throttling is much lower, so a few throttled periods would otherwise hide that waiting.
+func (a *Answer) findLargerWait(f advice.Finding, causes []advice.Cause) *Cause {
+	isListed := slices.ContainsFunc(causes, func(c advice.Cause) bool { return c.Finding() == event.TypeCPUStarvation })
+	if len(causes) == 0 || isListed {
+		return nil
+	}
+
+	perSecond := a.PerSecond[advice.ByNeighbour]
+	measured := advice.BriefWaits(f)
+	costsMore := causes[0].PerSecond > 0 && perSecond > causes[0].PerSecond // A network problem has no duration to compare.
+	isSelfInflicted := f.Waiting().WaitsLargelyForItself()
+	if measured == "" || !costsMore || isSelfInflicted {
+		return nil
+	}
+
+	return &Cause{
+		Name:      advice.ByNeighbour,
+		PerSecond: perSecond,
+		Summary:   fmt.Sprintf("it waited for a CPU for %.0f ms of each second", 1000*perSecond),
+		Evidence:  []string{"The pod was delayed because " + measured},
+	}
 }
 
 // describeSecondCause returns a sentence to append if both the CPU limit and something else cost time.
@@ -251,6 +285,10 @@ func (a *Answer) addCauses(causes []advice.Cause, limitInSpan, currentLimit *flo
 	}
 
 	for _, r := range append(best, others...) {
+		if _, hasLimit := r.Decision(); hasLimit { // A few minutes of one pod, such as its start, justify no limit.
+			r = v1alpha1.Recommendation{Action: advice.IncreaseCPULimits, Confidence: advice.Low, Reason: limitIsInFinding}
+		}
+
 		hasSameAction := func(known v1alpha1.Recommendation) bool { return known.Action == r.Action }
 		if !slices.ContainsFunc(a.Recommendations, hasSameAction) {
 			a.Recommendations = append(a.Recommendations, r)
@@ -277,13 +315,19 @@ func (a *Answer) explainNoCause(p *containerHistory, f advice.Finding, visible f
 	waited := advice.BriefWaits(f)
 	at, spike := p.worstSpike(span, visible)
 
-	switch {
-	case spike != nil:
-		seconds := fmt.Sprintf("%.0f seconds", spikeLength.Seconds())
-		a.Summary = fmt.Sprintf("The average shows no delay, but for %s, %s.", seconds, spike.Sentence(a.Pod))
+	seconds := fmt.Sprintf("%.0f seconds", spikeLength.Seconds())
+	if spike != nil {
 		a.Changes = sortedChanges(append(a.Changes, Change{at, fmt.Sprintf("for the next %s, %s", seconds, spike.Summary)}))
+	}
+	average := fmt.Sprintf("The kernel may have delayed %s, but only by %.0f ms of each second: %s.", a.Pod, 1000*a.PerSecond[advice.ByNeighbour], waited)
+
+	switch {
+	case spike != nil && waited != "" && waitsSteadily(a.Steps):
+		a.Summary = fmt.Sprintf("%s For %s, %s.", average, seconds, spike.Sentence(a.Pod))
+	case spike != nil:
+		a.Summary = fmt.Sprintf("The average shows no delay, but for %s, %s.", seconds, spike.Sentence(a.Pod))
 	case waited != "":
-		a.Summary = fmt.Sprintf("The kernel may have delayed %s, but only by %.0f ms of each second: %s.", a.Pod, 1000*a.PerSecond[advice.ByNeighbour], waited)
+		a.Summary = average
 	case cpuIsUnmeasured:
 		a.Summary = fmt.Sprintf("The cause is unknown. No delay of %s was found, but the measurements are incomplete.", a.Pod)
 	case a.RunningSeconds < minCoveredShare*span.End.Sub(span.Start).Seconds():
@@ -291,6 +335,25 @@ func (a *Answer) explainNoCause(p *containerHistory, f advice.Finding, visible f
 	default:
 		a.Summary = fmt.Sprintf("The kernel did not delay %s. Look for the cause in the application or in something that it depends on.", a.Pod)
 	}
+}
+
+// waitsSteadily reports whether a container waited notably for a CPU in most of the time in which it had work.
+func waitsSteadily(steps []event.RecordedStep) bool {
+	var activeSeconds, waitingSeconds float64
+	for _, s := range steps {
+		waited := ptr.Deref(s.RunqueueWaitSeconds, 0)
+		runnable := waited + ptr.Deref(s.CPUSeconds, 0)
+		if runnable <= 0 {
+			continue
+		}
+
+		activeSeconds += s.Seconds
+		if 100*waited/runnable >= limit.BriefWaitPercent {
+			waitingSeconds += s.Seconds
+		}
+	}
+
+	return waitingSeconds > activeSeconds/2
 }
 
 // describeUnmeasured returns a sentence to append, or "" if all kinds of delay were measured.

@@ -164,6 +164,41 @@ func TestASpikeThatTheAverageHides(t *testing.T) {
 	assert.Equal(t, at(120), a.Changes[0].At)
 }
 
+func TestASpikeDoesNotHideASteadyWait(t *testing.T) {
+	r := recorded("db-0", 300, func(second int, s *event.RecordedStep) {
+		s.CPUSeconds, s.RunqueueWaitSeconds = new(0.03), new(0.09)
+		if second >= 150 && second < 160 {
+			s.RunqueueWaitSeconds = new(0.245)
+		}
+	})
+
+	assert.Equal(t, "The kernel may have delayed db-0, but only by 95 ms of each second: it waited for a CPU 76% of the time that it was runnable (28.5 s in total). "+
+		"For 10 seconds, db-0 was starved of CPU: it waited for a CPU for 245 ms of each second.", Explain(r, nil, Span{at(0), at(300)}, everywhere).Summary)
+}
+
+func TestLightThrottlingDoesNotHideALargerWait(t *testing.T) {
+	for waitSeconds, want := range map[float64]string{
+		0.09:  "db-0 lost the most time to waiting: it waited for a CPU for 90 ms of each second. In addition, its CPU limit throttled it for 20 ms of each second.",
+		0.015: "db-0 was throttled: its CPU limit throttled it for 20 ms of each second.",
+	} {
+		r := recorded("db-0", 200, func(_ int, s *event.RecordedStep) {
+			s.CPUSeconds, s.RunqueueWaitSeconds = new(0.03), &waitSeconds
+			s.ThrottledPeriods, s.ThrottledSeconds = new(uint64(1)), new(0.02)
+		})
+
+		a := Explain(r, nil, asked(), everywhere)
+		assert.Equal(t, want, a.Summary)
+		assert.InDelta(t, max(waitSeconds, 0.02), a.Causes[0].PerSecond, 1e-9)
+	}
+}
+
+func TestAnAnswerHasNoLimitOfItsOwn(t *testing.T) {
+	r := recorded("web-0", 200, during(func(s *event.RecordedStep) { s.ThrottledPeriods, s.ThrottledSeconds = new(uint64(9)), new(0.5) }))
+
+	want := &v1alpha1.Recommendation{Action: advice.IncreaseCPULimits, Confidence: advice.Low, Reason: limitIsInFinding}
+	assert.Equal(t, want, v1alpha1.ForCPULimit(Explain(r, nil, asked(), everywhere).Recommendations))
+}
+
 func TestALimitThatWasRaisedSince(t *testing.T) {
 	r := recorded("web-0", 200, during(func(s *event.RecordedStep) { s.ThrottledPeriods, s.ThrottledSeconds = new(uint64(9)), new(0.5) }))
 	r.Containers[0].CPULimit, r.Containers[0].Earlier = new(4.0), []event.RecordedLimits{{Until: at(150), CPULimit: new(0.1)}}

@@ -20,10 +20,6 @@ func (p Printer) toDoFacts(a Why) (all []fact) {
 		return []fact{{label: "To do", lines: []string{a.Done}}}
 	}
 
-	if slices.ContainsFunc(a.Causes, func(c why.Cause) bool { return a.isAnswered(c.Name) }) {
-		all = append(all, referToShortAnswer(a))
-	}
-
 	shown := map[string]bool{}
 	for _, r := range a.Recommendations { // The best entry for each cause comes first.
 		cause := a.CauseOf(r)
@@ -42,7 +38,13 @@ func (p Printer) toDoFacts(a Why) (all []fact) {
 		}
 	}
 
-	return all
+	switch slices.IndexFunc(a.Causes, func(c why.Cause) bool { return a.isAnswered(c.Name) }) {
+	case -1:
+		return all
+	case 0:
+		return append([]fact{referToShortAnswer(a)}, all...)
+	}
+	return append(all, referToShortAnswer(a))
 }
 
 func referToShortAnswer(a Why) fact {
@@ -60,7 +62,7 @@ func referToShortAnswer(a Why) fact {
 	}
 
 	where := "above"
-	if a.Past || a.Elsewhere {
+	if a.beginsWithExplanation() {
 		where = "below"
 	}
 	return fact{label: "To do", lines: []string{title + ", as described " + where + "."}}

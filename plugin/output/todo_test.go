@@ -35,7 +35,7 @@ func TestWhyEndsWithWhatToDo(t *testing.T) {
 		"the limit":                {[]why.Cause{limit}, []v1alpha1.Recommendation{raise, request}, nil, []string{"for the limit"}},
 		"the limit with a finding": {[]why.Cause{limit}, []v1alpha1.Recommendation{raise, request}, current, []string{asAbove}},
 		"both":                     {[]why.Cause{limit, node}, []v1alpha1.Recommendation{raise, request, spread}, nil, []string{"for the limit", "for the node"}},
-		"both with a finding":      {[]why.Cause{node, limit}, []v1alpha1.Recommendation{request, raise, spread}, current, []string{asAbove, "for the node"}},
+		"both with a finding":      {[]why.Cause{node, limit}, []v1alpha1.Recommendation{request, raise, spread}, current, []string{"for the node", "2100m, as described below."}},
 	} {
 		facts := Printer{}.toDoFacts(Why{Answer: why.Answer{Causes: c.causes, Recommendations: c.recommendations}, Current: c.current})
 

@@ -1,7 +1,9 @@
 package output
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -52,11 +54,17 @@ func (p Printer) Why(a Why) error {
 	}
 
 	explanation := p.paragraph(a.Summary) + "\n" + p.formatFacts(p.whyFacts(a, clock))
-	if a.Past || a.Elsewhere {
+	if a.beginsWithExplanation() {
 		return p.print(heading, explanation, table, current)
 	}
 
 	return p.print(heading, current, explanation, table)
+}
+
+// beginsWithExplanation reports whether the workload's short answer would distract from the time range or from its largest cause.
+func (a *Why) beginsWithExplanation() bool {
+	hasLargerCause := a.Current != nil && len(a.Causes) > 0 && !a.Current.Explains(a.Causes[0].Name)
+	return a.Past || a.Elsewhere || hasLargerCause
 }
 
 // whyFacts returns the labeled lines that follow the summary. The function clock formats a time of day.
@@ -176,20 +184,22 @@ func describeSpan(a *why.Answer, zone *time.Location) []string {
 	return lines
 }
 
-// perSecond lists how much time per second was lost to each cause.
+// perSecond lists how much time per second was lost to each cause, the largest loss first.
 func perSecond(a *why.Answer) string {
-	var parts []string
-	for _, x := range []struct{ cause, format string }{
+	type kind struct{ cause, format string }
+	kinds := []kind{
 		{advice.ByLimit, "%.0f ms throttled"},
 		{advice.ByNeighbour, "%.0f ms waiting for a CPU"},
 		{advice.ByMemory, "%.0f ms waiting for memory"},
 		{advice.ByDisk, "%.0f ms waiting for a disk"},
-	} {
-		seconds, ok := a.PerSecond[x.cause]
-		if !ok {
-			continue
+	}
+	slices.SortStableFunc(kinds, func(x, y kind) int { return cmp.Compare(a.PerSecond[y.cause], a.PerSecond[x.cause]) })
+
+	var parts []string
+	for _, x := range kinds {
+		if seconds, ok := a.PerSecond[x.cause]; ok {
+			parts = append(parts, fmt.Sprintf(x.format, 1000*seconds))
 		}
-		parts = append(parts, fmt.Sprintf(x.format, 1000*seconds))
 	}
 
 	return strings.Join(parts, ", ")
