@@ -1,6 +1,7 @@
 package advice
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -37,7 +38,23 @@ func TestAnAlertHasNoLimitOfItsOwn(t *testing.T) {
 	f.Evidence = v1alpha1.Evidence{
 		ThrottlePercentage: new(40.0), CPULimitCores: new(0.3), QOSClass: "Burstable", Values: map[string]float64{"window_seconds": 600, "covered_seconds": 600},
 	}
-	r := v1alpha1.ForCPULimit(For(f).Recommendations)
-	require.NotNil(t, r)
-	assert.Equal(t, Recommendation{Action: IncreaseCPULimits, Confidence: Low, Reason: "For the recommended limit, run `kubectl gossip show pod/web-0 -n shop`."}, *r)
+	a := For(f)
+
+	assert.Nil(t, v1alpha1.ForCPULimit(a.Recommendations))
+	assert.Contains(t, a.Insights, alertJustifiesNoLimit)
+	assert.NotContains(t, fmt.Sprint(a.Insights, a.Recommendations), "kubectl gossip", "show refers to this finding")
+}
+
+func TestTheCurrentRequestIsNotRecommended(t *testing.T) {
+	for request, want := range map[float64]bool{0.005: true, 0.01: false, 0.02: false} {
+		f := Finding{Namespace: "shop"}
+		f.AlertName, f.PodName, f.ContainerName = "CPUThrottlingHigh", "web-0", "proxy"
+		f.Evidence = v1alpha1.Evidence{
+			ThrottlePercentage: new(40.0), CPULimitCores: new(0.02), ActualCPUCores: new(0.0095), CPURequestCores: &request,
+			Values: map[string]float64{"window_seconds": 600, "covered_seconds": 600},
+		}
+
+		a := For(f)
+		assert.Equal(t, want, a.hasAction(ReviewResourceRequests), request)
+	}
 }

@@ -119,6 +119,34 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
+// throttledStart is a pod that was throttled only in its first minute, 15 minutes ago.
+type throttledStart struct{ fleet }
+
+func (throttledStart) Record(_ context.Context, q *Query) (event.Record, error) {
+	all := steps(15, calm())
+	all[0].ThrottledPeriods, all[0].ThrottledSeconds = new(uint64(600)), new(50.0)
+	return event.Record{Covered: []event.Span{{Start: q.Start, End: q.End}}, Containers: []event.ContainerRecord{{ContainerName: "app", CPULimit: new(0.5), Steps: all}}}, nil
+}
+
+func TestAnAlertIsExplainedSinceItBegan(t *testing.T) {
+	for want, c := range map[string]struct {
+		age          time.Duration
+		fromOwnRules bool
+	}{
+		"In the last 5 minutes, the kernel did not delay":  {age: 3 * time.Minute},
+		"In the last 2 minutes, the kernel did not delay":  {age: -5 * time.Minute},
+		"In the last 15 minutes, the pod was throttled":    {age: 13 * time.Minute},
+		"(recorded for 15 minutes), the pod was throttled": {age: 3 * time.Minute, fromOwnRules: true},
+	} {
+		alert := alertAbout("cart-0", event.Alert{Name: "Slow"})
+		alert.Timestamp = noon().Add(-c.age)
+		alert.FromOwnRules = c.fromOwnRules
+
+		explained := NewExplainer(&sink{}, throttledStart{}, noon, slog.New(slog.DiscardHandler)).explainPodAlert(t.Context(), alert)
+		assert.Contains(t, advice.For(advice.Of(explained)).Insights[0], want)
+	}
+}
+
 func alertAbout(pod string, alert event.Alert) event.Signal {
 	return event.Signal{
 		Head:   event.Head{Type: event.TypeAlert, Namespace: "shop", PodName: pod, Timestamp: noon().Add(-time.Hour)},
