@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -35,7 +36,9 @@ type withParts struct {
 	renewed                  func() time.Time
 	deniesPods, deniesLeases bool
 	deniesEvents             bool
-	leaseErr                 error
+	// allowedIn has the namespaces in which deniesPods and deniesLeases do not apply.
+	allowedIn []string
+	leaseErr  error
 	// handsOver makes the Lease appear released in every second response.
 	handsOver bool
 	// faults is published on the Lease. An exporter's ID is the name of its node.
@@ -46,10 +49,11 @@ type withParts struct {
 func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	forbidden := apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("no"))
 	options := (&client.ListOptions{}).ApplyOptions(opts)
+	isAllowed := slices.Contains(c.allowedIn, options.Namespace)
 
 	switch list := list.(type) {
 	case *coordinationv1.LeaseList:
-		if c.deniesLeases {
+		if c.deniesLeases && !isAllowed {
 			return forbidden
 		}
 		if c.handsOver {
@@ -65,7 +69,7 @@ func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...cl
 		if options.Raw == nil || !strings.Contains(options.Raw.LabelSelector, "kernel-gossip-exporter") {
 			break
 		}
-		if c.deniesPods {
+		if c.deniesPods && !isAllowed {
 			return forbidden
 		}
 		list.Items = c.pods()
@@ -177,6 +181,37 @@ func TestAnswersSayWhatTheyCover(t *testing.T) {
 			assert.True(t, json.Valid([]byte(stdout)), name)
 			assert.Contains(t, stderr, c.want, name)
 			assert.Equal(t, c.want == "", stderr == "", name)
+		})
+	}
+}
+
+func TestShowSaysWhetherAWorkloadWithoutAFindingIsMeasured(t *testing.T) {
+	const measured = "All of its pods are being measured, on 2 nodes."
+	both := []string{"kernel-gossip", "kernel-gossip-node"}
+	noProbes := installation.Faults{"n2": installation.ProbesFailed}
+
+	for name, c := range map[string]struct {
+		parts withParts
+		want  string
+	}{
+		"healthy":                      {withParts{}, measured},
+		"a node without an exporter":   {withParts{exporters: map[string]bool{"n1": true}}, "No exporter is ready on 1 node (n2)"},
+		"the operator is down":         {withParts{released: true}, "The operator is not running"},
+		"may not read the Lease":       {withParts{deniesLeases: true}, "It is unknown whether its nodes are being measured"},
+		"a team":                       {withParts{deniesPods: true, deniesLeases: true}, "It is unknown whether kernel-gossip is running and measures all pods"},
+		"a team with both bindings":    {withParts{deniesPods: true, deniesLeases: true, allowedIn: both}, measured},
+		"that team, and a failed node": {withParts{deniesPods: true, deniesLeases: true, allowedIn: both, faults: noProbes}, "eBPF probes are not running on 1 node (n2)"},
+		"a team with only one binding": {withParts{deniesPods: true, deniesLeases: true, allowedIn: both[1:], noOperator: true}, "It is unknown whether its nodes"},
+		"exporters are elsewhere":      {withParts{deniesPods: true, allowedIn: both, exporters: map[string]bool{}, noOperator: true}, "It is unknown whether kernel-gossip"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cluster := installFindings(t)
+			c.parts.Client = cluster.parts.Client
+			*cluster.parts = c.parts
+
+			out := cluster.output(t, "show deploy/web")
+			assert.Contains(t, out, c.want, name)
+			assert.Equal(t, c.want == measured, strings.Contains(out, measured), name)
 		})
 	}
 }

@@ -45,10 +45,10 @@ func TestShowMeasuresAnInstalledClusterOnlyOnRequest(t *testing.T) {
 
 		start := time.Now()
 		for name, want := range map[string]string{
-			"web":     `no finding .*\n\nMeasure .*\n +kubectl gossip show deployment/web -n shop --from kubelets\n$`,
+			"web":     `no finding .*\n\nNodes .* being measured.*\nMeasure .*\n +kubectl gossip show deployment/web -n shop --from kubelets\n$`,
 			"calm":    `Problem +calm-5d4f-0: The diagnosis`,
 			"db":      `has not been measured yet`,
-			"free":    `^Container app has no CPU limit.\n$`,
+			"free":    `^Container app has no CPU limit.\n\nNodes .*\n$`,
 			"deleted": `has ended`,
 		} {
 			assert.Regexp(t, want, c.output(t, "show deploy/"+name))

@@ -85,6 +85,7 @@ func headline(w *source.Workload) string {
 func (p Printer) answerFacts(w *source.Workload, a summary.Answer) []fact {
 	all := []fact{
 		impactFact(a),
+		{label: "Nodes", lines: []string{w.Nodes}},
 		{label: "Problem", lines: a.Problem},
 		{label: "Default", lines: []string{describeDefault(w)}},
 		quotaFact(a.QuotaUse),

@@ -25,6 +25,8 @@ import (
 type Coverage struct {
 	parts
 	gaps gaps
+	// nodes is set only for one workload. It has the sorted nodes of the running pods.
+	nodes []string
 	// gapsErr is why the gaps are unknown.
 	gapsErr error
 	// fullNamespaces have recently lost findings because of the operator's maximum.
@@ -123,6 +125,37 @@ func (v Coverage) describeDoubt() string {
 	return ""
 }
 
+// describeNodes says whether a workload's nodes are being measured, so that the lack of a finding means something. It
+// returns "" if String already has the answer.
+func (v Coverage) describeNodes() string {
+	unmeasured := slices.DeleteFunc(slices.Clone(v.nodes), func(node string) bool { return v.faultOn(node) == "" })
+
+	switch {
+	case v.describeFindings() != "":
+		return ""
+	case v.leaseErr != nil:
+		return "It is unknown whether its nodes are being measured, because " + describeListError("the operator's Lease", v.leaseErr) + "."
+	case v.podsErr != nil || v.gapsErr != nil:
+		return "It is unknown whether its nodes are being measured, because " + describeListError("the pods", cmp.Or(v.podsErr, v.gapsErr)) + "."
+	case len(v.nodes) == 0:
+		return "Nothing is being measured, because none of its pods is running."
+	case len(unmeasured) > 0:
+		return fmt.Sprintf("Its pods are not being measured on %s (%s).", printable.Count(len(unmeasured), "node"), printable.Examples(unmeasured))
+	}
+
+	return fmt.Sprintf("All of its pods are being measured, on %s.", printable.Count(len(v.nodes), "node"))
+}
+
+func nodesOf(containers []*survey.Container) []string {
+	nodes := map[string]bool{}
+	for _, x := range containers {
+		if x.Node != "" {
+			nodes[x.Node] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(nodes))
+}
+
 func formatSince(t time.Time) string {
 	if t.IsZero() {
 		return ""
@@ -189,6 +222,7 @@ func (c *Cluster) coverageOfWorkload(ctx context.Context, p parts, containers []
 	if p.canHaveGaps() && w.CgroupPath == "" {
 		var running []*survey.Container
 		running, v.gapsErr = c.runningContainers(ctx, w.Namespace, Target{Kind: w.Kind, Name: w.Name})
+		v.nodes = nodesOf(running)
 		v.gaps = p.findGaps(running, c.newNodeLister(ctx))
 		v.doctorStep = c.suggestDoctor(ctx, v)
 	}

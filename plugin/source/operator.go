@@ -32,6 +32,8 @@ import (
 const (
 	// defaultNamespace is used if the user may not search for the operator.
 	defaultNamespace = "kernel-gossip"
+	// defaultExporterNamespace is used if the user may not search for the exporters.
+	defaultExporterNamespace = "kernel-gossip-node"
 	// maxAnswerBytes limits the operator's answer about one workload or node.
 	maxAnswerBytes = 16 << 20
 )
@@ -49,11 +51,7 @@ type Operator struct {
 // Explain asks the operator why something was slow. If the operator has no record of the time
 // range, Explain uses the records that are stored in findings.
 func (c *Cluster) Explain(ctx context.Context, q why.Question) (why.Answer, error) {
-	if c.Operator.URL == "" && c.Operator.Namespace == "" {
-		c.Operator.Namespace = cmp.Or(c.findOperatorNamespace(ctx), defaultNamespace)
-	}
-
-	a, err := c.Operator.ask(ctx, q, c.Timeout)
+	a, err := c.askOperator(ctx, q)
 	hasRecord := err == nil && a.KnownSeconds > 0
 	if q.Kind == "node" || hasRecord {
 		return a, err
@@ -63,24 +61,40 @@ func (c *Cluster) Explain(ctx context.Context, q why.Question) (why.Answer, erro
 	switch {
 	case keptErr == nil && kept != nil:
 		return *kept, nil
+	case isDenied(err):
+		show := printable.Command("kubectl", "gossip", "show", q.Kind+"/"+q.Name, "-n", q.Namespace)
+		return a, fmt.Errorf("%w. No finding has a recording of that time either. For the current problem and its cause, run %s", err, printable.Code(show))
 	case err != nil:
 		return a, fmt.Errorf("%w. No finding has a recording of that time either", err)
 	}
 	return a, nil
 }
 
+func (c *Cluster) askOperator(ctx context.Context, q why.Question) (why.Answer, error) {
+	if c.Operator.URL == "" && c.Operator.Namespace == "" {
+		c.Operator.Namespace = cmp.Or(c.findOperatorNamespace(ctx), defaultNamespace)
+	}
+	return c.Operator.ask(ctx, q, c.Timeout)
+}
+
+// isDenied reports whether the user may not connect to the operator.
+func isDenied(err error) bool {
+	_, denied := errors.AsType[*survey.PermissionError](err)
+	return denied
+}
+
 // answerFromFindings answers the question from the records that are stored in the pods' findings. It returns nil
 // if no finding has such a record. If several pods have a record, the answer is about the pod that lost the most
 // time.
 func answerFromFindings(ctx context.Context, api client.Reader, q why.Question) (*why.Answer, error) {
-	list := &v1alpha1.KernelWhisperList{}
-	if err := api.List(ctx, list, client.InNamespace(q.Namespace)); err != nil {
+	var all []*v1alpha1.KernelWhisper
+	err := forEachPage(ctx, api, client.ListOptions{Namespace: q.Namespace}, func(page *v1alpha1.KernelWhisperList) { all = appendNew(all, page.Items) })
+	if err != nil {
 		return nil, fmt.Errorf("listing KernelWhispers: %w", err)
 	}
 
 	var best *why.Answer
-	for i := range list.Items {
-		w := &list.Items[i]
+	for _, w := range all {
 		isAskedPod := q.Kind == "pod" && w.Spec.PodName == q.Name
 		asked := isAskedPod || strings.EqualFold(w.Spec.Workload, q.Kind+"/"+q.Name)
 		if w.Spec.Recording == nil || !asked {

@@ -57,7 +57,11 @@ func (c *Cluster) addRequestChanges(ctx context.Context, containers []*Workload)
 			Container: w.Container,
 		}
 
-		a, err := c.Operator.ask(ctx, question, c.Timeout)
+		a, err := c.askOperator(ctx, question)
+		if isDenied(err) { // Most teams can't get that permission, because it exposes all namespaces.
+			fmt.Fprintln(c.Stderr, "warning: The effect of the new CPU request is unknown, because you may not connect to the operator.")
+			return
+		}
 		if err != nil {
 			fmt.Fprintln(c.Stderr, "warning: The effect of the new CPU request is unknown:", printable.Line(err.Error()))
 			return
