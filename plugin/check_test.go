@@ -121,6 +121,19 @@ func TestShowLeadsWithACommandThatPasses(t *testing.T) {
 		pod.Spec.Containers[0].Resources.Requests = pod.Spec.Containers[0].Resources.Limits
 		return nil
 	}
+	capsLimit := func(pod *corev1.Pod) error {
+		pod.Spec.Containers[0].Resources.Limits[corev1.ResourceCPU] = resource.MustParse("500m")
+		return nil
+	}
+	onlyOwned := func(pod *corev1.Pod) error {
+		if owner := metav1.GetControllerOf(pod); owner == nil || owner.Kind != "ReplicaSet" {
+			return forbidden("pods must belong to a ReplicaSet")
+		}
+		return nil
+	}
+	exceeded := func(quota string) error {
+		return forbidden("exceeded quota: " + quota + ", requested: limits.cpu=1100m, used: limits.cpu=200m, limited: limits.cpu=1100m")
+	}
 
 	for name, c := range map[string]struct {
 		objects     objects
@@ -134,7 +147,11 @@ func TestShowLeadsWithACommandThatPasses(t *testing.T) {
 		"neither command passes":     {guaranteed(), always(forbidden("at most 1 CPU")), "", "at most 1 CPU"},
 		"a webhook rejects the pod":  {burstable(), always(apierrors.NewBadRequest(`admission webhook "x" denied the request: no`)), "", "denied the request: no"},
 		"a webhook raises a request": {burstable(), derivesRequest, "", "would raise the pod's request"},
-		"the old pod fills a quota":  {burstable(quotaOfLimits("1100m", "200m")), always(forbidden("exceeded quota: team")), kept, ""},
+		"the old pod fills a quota":  {burstable(quotaOfLimits("1100m", "200m")), always(exceeded("team")), kept, "only after an old pod has ended"},
+		"an unread quota is full":    {burstable(quotaOfLimits("1100m", "200m")), always(exceeded("cluster")), "", "exceeded quota: cluster"},
+		"a webhook caps the limit":   {burstable(), capsLimit, "", "would set the CPU limit to 500m instead"},
+		"a policy rejects the user":  {burstable(), always(forbidden("only controllers create pods")), "", "add --no-dry-run"},
+		"a policy wants an owner":    {objects{recreated(t, burstableApp)}, onlyOwned, kept, ""},
 		"the quota has filled up":    {burstable(quotaOfLimits("2", "1600m")), nil, "", "raise the quota first, by 500m of limits.cpu"},
 		"its status lacks a pod":     {burstable(quotaOfLimits("2", "200m"), neighbor), nil, "", "raise the quota first, by 500m of limits.cpu"},
 		"read access":                {burstable(), always(forbidden(`User "x" cannot create resource "pods"`)), kept, "because you may not create pods"},
@@ -146,7 +163,8 @@ func TestShowLeadsWithACommandThatPasses(t *testing.T) {
 
 			assert.Equal(t, c.first, firstCommand(answer), answer)
 			assert.Contains(t, answer, c.says)
-			assert.Equal(t, name == "read access" || name == "no dry runs", strings.Contains(answer, "not fully checked"), answer)
+			isUnchecked := name == "read access" || name == "no dry runs" || name == "the old pod fills a quota"
+			assert.Equal(t, isUnchecked, strings.Contains(answer, "not fully checked"), answer)
 		})
 	}
 }

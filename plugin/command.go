@@ -75,6 +75,7 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 	f.StringVar(&o.cluster.Prometheus.HTTPConfig, "prometheus-http-config", "", "File with a token, a CA and headers for --prometheus-url, in the format of Prometheus's http_config.")
 	f.StringVar(&o.cluster.Prometheus.Cluster, "prometheus-cluster", "", "Value of the cluster label. Required if Prometheus has the series of several clusters.")
 	f.StringVar(&o.cluster.Prometheus.ClusterLabel, "prometheus-cluster-label", "", `Name of the label that identifies a cluster. Defaults to any label with "cluster" in its name.`)
+	f.BoolVar(&o.cluster.NoDryRun, "no-dry-run", false, "Do not check a recommended change with a server-side dry run, and mark it as unchecked. The plugin still changes nothing in the cluster.")
 	f.VarP(choice(&o.output, "table", "wide", "json", "yaml", "markdown"), "output", "o", "Output format: table, wide, json, yaml or markdown.")
 
 	root.AddCommand(o.listCommand(), o.showCommand(), o.patchCommand(), o.fixCommand(), o.whyCommand(), versionCommand(), manCommand())

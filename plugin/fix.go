@@ -39,6 +39,7 @@ type Fix struct {
 	Write, Shared bool
 	AllowDrift    bool
 	NoKeepRequest bool
+	NoDryRun      bool
 	Selection     output.Selection
 	Stderr        io.Writer
 }
@@ -55,6 +56,7 @@ func (f *Fix) Run(ctx context.Context, api client.Client, out io.Writer) error {
 
 	templates := podtemplate.NewReader(api, slog.New(slog.DiscardHandler)) // The plan itself reports any objects that could not be read.
 	templates.DryRuns = api
+	templates.SkipsDryRuns = f.NoDryRun
 	if api != nil {
 		f.followTemplate(ctx, templates)
 	}

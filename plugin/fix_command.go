@@ -124,6 +124,7 @@ func (f *fixOptions) run(ctx context.Context, api client.Client, out io.Writer) 
 	f.Namespace = f.cluster.Namespace
 	f.OnlyNamespace = f.kubectl.Context.Namespace
 	f.AllNamespaces = f.all
+	f.NoDryRun = f.cluster.NoDryRun
 	f.Selection = f.selection()
 	return f.Run(ctx, api, out)
 }

@@ -47,6 +47,9 @@ func (o *options) selection() output.Selection {
 	add("prometheus-http-config", absolutePath(store.HTTPConfig))
 	add("prometheus-cluster", store.Cluster)
 	add("prometheus-cluster-label", store.ClusterLabel)
+	if o.cluster.NoDryRun {
+		flags = append(flags, "--no-dry-run")
+	}
 
 	return output.Selection{Kubectl: flags[:forKubectl], Plugin: flags}
 }

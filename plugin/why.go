@@ -106,7 +106,7 @@ func (p Plugin) addFindings(ctx context.Context, t source.Target, all []*source.
 	} else {
 		dropLimit(&a.Answer)
 	}
-	live := source.NewLiveReader(p.API)
+	live := p.LiveReader()
 	live.DropOutdatedAdvice(ctx, &a.Answer)
 	live.CheckResize(ctx, &a.Answer)
 	if len(found) > 0 && found[0].Main() != nil {

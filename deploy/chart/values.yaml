@@ -130,9 +130,10 @@ exporter:
   nodeSelector: {}
   # Replaces the default affinity, which selects the architectures that the image supports.
   affinity: {}
-  # An upgrade replaces all exporters at once. Pending exporters count as unavailable, so with a lower
-  # value, full nodes can block the upgrade while Helm reports success.
-  maxUnavailable: 100%
+  # How many exporters an upgrade replaces at a time. Kubernetes rounds up, so 33% is the most that leaves
+  # half of three nodes measured if the new exporter is broken. Pending exporters count as unavailable,
+  # and block the upgrade if they reach this value. With 100%, Helm 3's --wait accepts a broken exporter.
+  maxUnavailable: 33%
   podAnnotations: {}
   podLabels: {}
   # Default: priorityClass.name, if priorityClass.create is true.

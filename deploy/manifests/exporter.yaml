@@ -12,7 +12,7 @@ spec:
     matchLabels: {app.kubernetes.io/name: kernel-gossip-exporter}
   updateStrategy:
     type: RollingUpdate
-    rollingUpdate: {maxUnavailable: "100%"}
+    rollingUpdate: {maxUnavailable: "33%"}
   template:
     metadata:
       labels:

@@ -108,8 +108,22 @@ func (e quotaEntry) checkRoom(before, after *corev1.PodSpec, pods Pods, inNamesp
 	if lack <= 0 {
 		return ""
 	}
-	return fmt.Sprintf("ResourceQuota %s has no room for the change%s, so raise the quota first, by %s of %s.",
-		e.Name, pods.describePeak(growth > 0), Format(e.resource, lack), e.key)
+	return fmt.Sprintf("ResourceQuota %s has no room for the change%s, so raise the quota first, by %s of %s.%s",
+		e.Name, pods.describePeak(growth > 0), Format(e.resource, lack), e.key, e.offerLowerMaximum(pods, growth > 0, perPod, lack))
+}
+
+// offerLowerMaximum says how a lower maximum of the autoscaler closes a quota's gap, or returns "".
+func (e quotaEntry) offerLowerMaximum(pods Pods, grows bool, perPod, lack int64) string {
+	sparePods := pods.MaxReplicas - pods.Replicas - pods.Surge
+	if !grows || sparePods <= 0 {
+		return ""
+	}
+
+	excessPods := (lack + perPod - 1) / perPod
+	if excessPods <= sparePods {
+		return fmt.Sprintf(" Or lower maxReplicas to %d.", pods.MaxReplicas-excessPods)
+	}
+	return fmt.Sprintf(" If you lower maxReplicas to %d, %s more is enough.", pods.MaxReplicas-sparePods, Format(e.resource, lack-sparePods*perPod))
 }
 
 // heldBy returns how much of the entry the existing pods use.

@@ -6,9 +6,11 @@ package change
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"sigs.k8s.io/yaml"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
@@ -201,8 +203,23 @@ func (c Change) Patch(w Workload) string {
 	return string(content)
 }
 
+// TemplatePatch returns the strategic merge patch that kubectl set resources sends to change a workload's template.
+func TemplatePatch(kind string, from, to *corev1.PodSpec) ([]byte, error) {
+	original, originalErr := json.Marshal(from)
+	modified, modifiedErr := json.Marshal(to)
+	if err := errors.Join(originalErr, modifiedErr); err != nil {
+		return nil, err
+	}
+
+	patch, err := strategicpatch.CreateTwoWayMergePatch(original, modified, corev1.PodSpec{})
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(inTemplate(kind, json.RawMessage(patch)))
+}
+
 // inTemplate returns a patch that applies spec to the pod template of an object of the given kind.
-func inTemplate(kind string, spec specPatch) map[string]any {
+func inTemplate[Spec specPatch | json.RawMessage](kind string, spec Spec) map[string]any {
 	patch := map[string]any{"spec": spec}
 	for _, field := range slices.Backward(TemplatePath(kind)) {
 		patch = map[string]any{field: patch}

@@ -279,7 +279,13 @@ func (p *Planner) Uncertainty(c Change) string {
 
 // Admit returns why a LimitRange or a ResourceQuota rejects several changes together, or "".
 func (p *Planner) Admit(changes ...Change) string {
-	return p.Cluster.Admit(p.before, p.effectiveSpec(ApplyAll(p.Spec, changes)), p.Pods)
+	before, after := p.Specs(changes...)
+	return p.Cluster.Admit(before, after, p.Pods)
+}
+
+// Specs returns the specs that a new pod is expected to have without and with several changes.
+func (p *Planner) Specs(changes ...Change) (before, after *corev1.PodSpec) {
+	return p.before, p.effectiveSpec(ApplyAll(p.Spec, changes))
 }
 
 // withLimit returns the change that sets a limit, including any change of the request that the

@@ -1,16 +1,12 @@
 package podtemplate
 
 import (
-	"context"
 	"fmt"
-	"slices"
+	"regexp"
 	"strings"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
@@ -25,11 +21,21 @@ type Outcome struct {
 	Rejection string
 	// Unchecked says why the dry run could not be made. The command is printed with this warning.
 	Unchecked string
+	// Lacks is the permission that the user lacks to run the command, such as "patch deployments".
+	Lacks string
 	// Referral replaces a command that only a dry run can check. It points to kubectl gossip show.
 	Referral string
 }
 
-// DryRun submits changes to the API server in one request, which stores nothing.
+// PermissionWarning returns the warning for a command that the user may not run, or "".
+func (o Outcome) PermissionWarning() string {
+	if o.Lacks == "" {
+		return ""
+	}
+	return "To run the command, you need the permission to " + o.Lacks + "."
+}
+
+// DryRun submits changes to the API server together, and stores nothing.
 type DryRun func(...change.Change) Outcome
 
 const referral = ", so the command must be checked when you need it. To get it, run "
@@ -67,71 +73,44 @@ func NotChecked(why any) string {
 	return fmt.Sprintf("It was not fully checked whether the cluster accepts the change, because %v.", why)
 }
 
-// newPod returns a pod like the next pod of a workload. It has the owner of an existing pod, because policies
-// often treat bare pods differently.
-func newPod(object *unstructured.Unstructured, template corev1.PodTemplateSpec, existing []corev1.Pod) *corev1.Pod {
-	pod := &corev1.Pod{Spec: template.Spec}
-	pod.Namespace = object.GetNamespace()
-	pod.GenerateName = object.GetName() + "-"
-	pod.Labels = template.Labels
-	pod.Annotations = template.Annotations
-	if len(existing) > 0 {
-		for _, ref := range existing[0].OwnerReferences {
-			ref.BlockOwnerDeletion = nil // Setting it can need a permission on the owner.
-			pod.OwnerReferences = append(pod.OwnerReferences, ref)
-		}
-	}
+// skipped is the outcome if the user has disabled dry runs.
+func skipped() Outcome { return Outcome{Unchecked: NotChecked("--no-dry-run is set")} }
 
-	var statefulSet appsv1.StatefulSetSpec
-	decodeField(object, &statefulSet, "spec")
-	for _, claim := range statefulSet.VolumeClaimTemplates { // A claim replaces a volume with the same name.
-		source := &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim.Name + "-" + object.GetName() + "-0"}
-		pod.Spec.Volumes = slices.DeleteFunc(slices.Clone(pod.Spec.Volumes), func(v corev1.Volume) bool { return v.Name == claim.Name })
-		pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: claim.Name, PersistentVolumeClaim: source})
-	}
-
-	return pod
+// isDenied reports whether the user lacks a permission. A policy's rejection has the same status code.
+func isDenied(err error) bool {
+	return apierrors.IsForbidden(err) && deniedByAuthorizer.MatchString(err.Error())
 }
 
-// dryRunOfTemplate returns the dry run that creates a changed copy of a workload's next pod.
-func (r *Reader) dryRunOfTemplate(ctx context.Context, w Workload, next *corev1.Pod) DryRun {
-	return func(changes ...change.Change) Outcome {
-		pod := next.DeepCopy()
-		pod.Spec = *change.ApplyAll(&pod.Spec, changes)
+var deniedByAuthorizer = regexp.MustCompile(`forbidden: User ".*" cannot \w+ resource "`)
 
-		err := r.DryRuns.Create(ctx, pod, client.DryRunAll)
-		switch {
-		case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota"):
-			return Outcome{} // The old pod still counts. Quotas come last, so everything else has accepted the pod.
-		case err != nil:
-			return outcomeOf(err, "create pods")
-		case len(w.Vertical) > 0 || len(w.Running) == 0:
-			return Outcome{}
-		}
-
-		// Defaults and webhooks can derive a request from the new limit.
-		name := changes[0].Resource
-		admitted := admission.Amount(admission.Requests(&pod.Spec), name)
-		running := admission.Amount(admission.Requests(&w.Running[0].Spec), name)
-		if admitted > max(running, change.NewPlanner(*w.Target).PodRequestAfter(changes[0])) {
-			return Outcome{Rejection: "The API server would raise the pod's request too. " + change.NeedsRoom(name, admitted)}
-		}
-		return Outcome{}
-	}
-}
-
-// outcomeOf tells a rejection of the pod from a failure of the dry run. permission is what the dry run needs.
+// outcomeOf tells a rejection of the change from a failure of the dry run. permission is what the dry run needs.
 func outcomeOf(err error, permission string) Outcome {
 	const maxLength = 400 // A policy chooses its own message.
 	message := event.Truncate(printable.Line(strings.TrimSuffix(err.Error(), ".")), maxLength)
-	says := func(text string) bool { return strings.Contains(err.Error(), text) }
-	isRejection := apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsNotFound(err) || says("denied the request")
+	isByPolicy := strings.Contains(err.Error(), "denied the request") || strings.Contains(err.Error(), "denied request")
+	isRejection := isByPolicy || apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsNotFound(err)
 
 	switch {
-	case says("cannot create resource") || says("cannot patch resource"):
+	case isDenied(err):
 		return Outcome{Unchecked: NotChecked("you may not " + permission)}
 	case isRejection:
 		return Outcome{Rejection: "The API server rejects the change: " + message + "."}
 	}
 	return Outcome{Unchecked: NotChecked("the dry run failed: " + message)}
+}
+
+// checkLimits rejects changes whose limits a webhook lowers in the admitted pod.
+func checkLimits(admitted *corev1.PodSpec, changes []change.Change) Outcome {
+	for _, c := range changes {
+		resources := admission.ResourcesOf(admitted, c.Container)
+		if c.Limit == nil || resources == nil {
+			continue
+		}
+
+		if limit := admission.Amount(resources.Limits, c.Resource); limit > 0 && limit < *c.Limit {
+			return Outcome{Rejection: fmt.Sprintf("An admission webhook or a policy would set the %s limit to %s instead. Change that setting first.",
+				admission.Noun(c.Resource), admission.Format(c.Resource, limit))}
+		}
+	}
+	return Outcome{}
 }

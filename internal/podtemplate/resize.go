@@ -35,13 +35,7 @@ func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string,
 
 	switch {
 	case r.DryRuns != nil: // The dry run of a resize also checks the quota.
-		p.dryRun = func(changes ...change.Change) Outcome {
-			patch := client.RawPatch(types.StrategicMergePatchType, changes[0].ResizePatch())
-			if err := r.DryRuns.SubResource("resize").Patch(ctx, pod.DeepCopy(), patch, client.DryRunAll); err != nil {
-				return outcomeOf(err, "resize pods")
-			}
-			return Outcome{}
-		}
+		p.dryRun = func(changes ...change.Change) Outcome { return r.rehearseResize(ctx, pod, changes[0]) }
 	case err != nil && p.Obstacle == "":
 		p.Obstacle = change.Unchecked(err)
 	}
@@ -49,10 +43,38 @@ func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string,
 	return p
 }
 
+// ResizePermission is what the command for a resize needs. The ClusterRoles edit and admin lack it.
+const ResizePermission = "get and patch pods/resize"
+
+// rehearseResize makes the requests of kubectl patch --subresource resize, which reads the subresource first.
+func (r *Reader) rehearseResize(ctx context.Context, pod *corev1.Pod, c change.Change) Outcome {
+	denied := Outcome{Lacks: ResizePermission, Unchecked: NotChecked("you may not resize pods")}
+	resize := r.DryRuns.SubResource("resize")
+	switch {
+	case isDenied(resize.Get(ctx, pod.DeepCopy(), &corev1.Pod{})):
+		return denied
+	case r.SkipsDryRuns:
+		return skipped()
+	}
+
+	resized := pod.DeepCopy()
+	resized.Spec = *c.Apply(&pod.Spec)
+	err := resize.Patch(ctx, resized, client.RawPatch(types.StrategicMergePatchType, c.ResizePatch()), client.DryRunAll)
+	switch {
+	case isDenied(err):
+		return denied
+	case err != nil:
+		return outcomeOf(err, ResizePermission)
+	}
+	return checkLimits(&resized.Spec, []change.Change{c})
+}
+
 // Resize is a checked command that resizes a pod. Without a command, the warnings say why there is none.
 type Resize struct {
 	Command, Effect string
 	Warnings        []string
+	// Denied reports that the user may not run the command.
+	Denied bool
 }
 
 // Check returns the resize for a plan of p.Planner.
@@ -74,7 +96,8 @@ func (p Resizable) Check(plan change.Plan) Resize {
 	return Resize{
 		Command:  plan.ResizeCommand(p.Pod.Namespace, p.Pod.Name),
 		Effect:   plan.Summary + " " + how + " Other pods and the pod template stay unchanged.",
-		Warnings: []string{warning, outcome.Unchecked},
+		Warnings: []string{warning, outcome.PermissionWarning(), outcome.Unchecked},
+		Denied:   outcome.Lacks != "",
 	}
 }
 

@@ -24,6 +24,8 @@ type offer struct {
 	guaranteed *v1alpha1.StayGuaranteed
 	// resize replaces the command for the template, if it has a command.
 	resize podtemplate.Resize
+	// insteadOfResize warns that the safer resize needs a permission that the user lacks.
+	insteadOfResize string
 }
 
 func (o offer) isBlocked() bool {
@@ -41,8 +43,56 @@ const (
 
 const needsRoom = "There is no command, because a rollout with a higher request can leave the workload without a pod."
 
-// check decides whether a plan gets a command. If a pod must stay Guaranteed, the offer has that plan instead.
+// check decides whether a plan gets a command. A user who may resize pods but not change the template gets a resize.
 func (x *site) check(planner *change.Planner, plan change.Plan, at position) offer {
+	o := x.checkTemplate(planner, plan, at)
+	if at != firstCommand || o.isBlocked() || o.resize.Command != "" || x.mayChangeTemplate(o) {
+		return o
+	}
+
+	i := slices.IndexFunc(x.cluster.Running, func(pod *corev1.Pod) bool {
+		return admission.Amount(podtemplate.CurrentResources(pod, o.Container).Limits, o.Resource) < o.Value
+	})
+	if i < 0 || o.Limit == nil {
+		return o
+	}
+
+	resize := x.checkResize(x.cluster.Running[i], o.Plan)
+	if resize.Command != "" && !resize.Denied {
+		o.Notes = nil // They are about the rollout.
+		o.guaranteed = nil
+		o.resize = resize
+		o.resize.Warnings = append(resize.Warnings, "The command changes only one pod. To change all pods, you need the permission to "+o.Lacks+".")
+	}
+	return o
+}
+
+// mayChangeTemplate reports whether the user may make a change in the cluster, or has to make it in a source anyway.
+func (x *site) mayChangeTemplate(o offer) bool {
+	return o.Lacks == "" || x.explainManualChange(o.Change) != ""
+}
+
+// checkResize returns the resize of a running pod to a plan's limit.
+func (x *site) checkResize(running *corev1.Pod, plan change.Plan) podtemplate.Resize {
+	if admission.ResourcesOf(&running.Spec, plan.Container) == nil {
+		return podtemplate.Resize{}
+	}
+
+	pod := x.cluster.ReadPod(running)
+	return pod.Check(pod.Limit(plan.Resource, plan.Value, change.Options{Exact: true}))
+}
+
+// warnInsteadOfResize returns the warning for a user who gets a rollout with a higher request instead of a resize.
+func (x *site) warnInsteadOfResize() string {
+	warning := "Resizing one pod would be safer, but you lack the permission to " + podtemplate.ResizePermission + "."
+	if !x.cluster.Rollout.KeepsOldPods() {
+		warning += " A rollout with a higher request can leave the workload without a pod."
+	}
+	return warning
+}
+
+// checkTemplate checks a change of the template. If a pod must stay Guaranteed, the offer has that plan instead.
+func (x *site) checkTemplate(planner *change.Planner, plan change.Plan, at position) offer {
 	o := offer{Plan: plan, obstacle: x.findObstacle(plan.Change)}
 	if o.obstacle != "" {
 		return o
@@ -74,6 +124,9 @@ func (x *site) check(planner *change.Planner, plan change.Plan, at position) off
 		return o
 	case !o.isBlocked():
 		o.guaranteed = x.describeGuaranteed(planner, second.Plan)
+		if second.Unchecked != o.Unchecked {
+			o.guaranteed.Reason = change.Explain(o.guaranteed.Reason, second.Unchecked)
+		}
 		return o
 	}
 
@@ -94,15 +147,23 @@ func (x *site) resizeFirst(planner *change.Planner, o *offer) {
 		return
 	}
 
-	o.obstacle = needsRoom
-	if i >= 0 && admission.ResourcesOf(&x.cluster.Running[i].Spec, o.Container) != nil {
-		pod := x.cluster.ReadPod(x.cluster.Running[i])
-		o.resize = pod.Check(pod.Limit(o.Resource, o.Value, change.Options{Exact: true}))
+	var resize podtemplate.Resize
+	if i >= 0 {
+		resize = x.checkResize(x.cluster.Running[i], o.Plan)
 	}
-	if o.resize.Command != "" {
-		o.obstacle = ""
+
+	switch {
+	case resize.Command == "":
+		o.obstacle = needsRoom
+	case resize.Denied && x.mayChangeTemplate(*o):
+		o.insteadOfResize = x.warnInsteadOfResize()
+	default:
+		o.resize = resize
 		o.guaranteed = x.describeGuaranteed(planner, o.Plan)
 		o.guaranteed.Reason = "This command changes all pods through a rollout. " + o.guaranteed.Reason
+		if o.guaranteed.Command != "" {
+			o.guaranteed.Reason = change.Explain(o.guaranteed.Reason, o.PermissionWarning(), o.Unchecked)
+		}
 	}
 }
 

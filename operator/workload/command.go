@@ -45,6 +45,7 @@ func (x *site) completeRecommendation(r *v1alpha1.Recommendation, o offer) {
 	if manualSteps != "" { // There is no command that could be uncertain.
 		o.Referral = ""
 		o.Unchecked = ""
+		o.Lacks = ""
 	}
 	if !o.isBlocked() && o.Referral == "" && manualSteps == "" {
 		r.Command = o.Command(x.id)
@@ -54,8 +55,8 @@ func (x *site) completeRecommendation(r *v1alpha1.Recommendation, o offer) {
 		}
 	}
 
-	addWarnings(r, o.Notes, o.Obstacle, o.obstacle, o.Rejection, o.Referral, manualSteps, o.Warning,
-		x.cluster.Drift.MemoryWarning(o.Change), x.cluster.Rollout.Warning(), o.Unchecked)
+	addWarnings(r, o.Notes, o.Obstacle, o.obstacle, o.Rejection, o.Referral, manualSteps, o.insteadOfResize, o.Warning,
+		x.cluster.Drift.MemoryWarning(o.Change), x.cluster.Rollout.Warning(), o.PermissionWarning(), o.Unchecked)
 }
 
 // addWarnings completes the texts of r. The reason has the whole text. The explanation omits the parts that have
@@ -97,7 +98,7 @@ func (x *recommender) addCPULimit(d limit.Decision, o offer, warning string) {
 
 	x.blocked = o.isBlocked()
 	if !x.blocked && o.Referral == "" {
-		st.Patch = x.formatPatch(o.Plan, m)
+		st.Patch = x.formatPatch(o, m)
 	}
 
 	if m.HasSource() && !x.blocked && !o.PodLevel() {
@@ -119,14 +120,18 @@ func (x *recommender) addCPULimit(d limit.Decision, o offer, warning string) {
 	x.addRecommendation(r, o)
 }
 
-// formatPatch returns the patch of a plan, or "" if there is no patch. A workload that a controller generates gets no
+// formatPatch returns the patch of an offer, or "" if there is no patch. A workload that a controller generates gets no
 // patch, because the change belongs in its owner.
-func (x *recommender) formatPatch(plan change.Plan, m owner.Manager) string {
+func (x *recommender) formatPatch(o offer, m owner.Manager) string {
+	plan := o.Plan
 	patch := plan.Patch(x.id)
 	if patch == "" || m.Tool == owner.Controller {
 		return ""
 	}
 
+	if o.Unchecked != "" {
+		patch = "# " + o.Unchecked + "\n" + patch
+	}
 	if plan.Warning != "" {
 		patch = "# " + plan.Warning + "\n" + patch
 	}

@@ -65,6 +65,7 @@ func RequestStep(w *v1alpha1.KernelWhisper, p WaitingPod) v1alpha1.Recommendatio
 
 // RecommendRequest returns the recommendation to try a CPU request in millicores. Its command resizes the waiting
 // pod, because that pod's node is likely to be full, and a rollout could then leave the workload without a pod.
+// A user who may not resize pods gets that rollout with a warning.
 func (p WaitingPod) RecommendRequest(next int64) v1alpha1.Recommendation {
 	review := func(reason string, more ...string) v1alpha1.Recommendation {
 		return v1alpha1.Recommendation{Action: advice.ReviewResourceRequests, Confidence: advice.Medium, Reason: change.Explain(reason, more...)}
@@ -105,6 +106,14 @@ func (p WaitingPod) RecommendRequest(next int64) v1alpha1.Recommendation {
 	if resize.Warnings[0] == "" {
 		resize = p.Pod.Check(p.Pod.CPURequest(forAll.Value))
 	}
+	if resize.Denied && p.Cluster.DryRun != nil {
+		x := site{p.Workload, p.Cluster}
+		if o := x.check(template, forAll, laterCommand); !o.isBlocked() && x.mayChangeTemplate(o) {
+			o.insteadOfResize = x.warnInsteadOfResize()
+			x.completeRequest(&r, o)
+			return r
+		}
+	}
 	if resize.Command != "" {
 		r.Command = resize.Command
 		r.Effect = resize.Effect + " If the node has no room, the pod keeps running as it is. After the waiting has ended, kubectl gossip show offers the change of the template."
@@ -142,15 +151,19 @@ func KeepResizedRequest(id change.Workload, cluster podtemplate.Workload) *v1alp
 			Reason:         fmt.Sprintf("Pod %s was resized to this request, and has no finding about waiting for a CPU. Its replacement would lose the request.", pod.Name),
 		}
 
-		o := x.check(planner, plan, laterCommand)
-		if m := x.findManager(plan.Change); m.HasSource() && !o.isBlocked() {
-			r.SourceCommand = x.fixCommand(m, plan.Container, "--request", r.SuggestedValue)
-		}
-		x.completeRecommendation(r, o)
+		x.completeRequest(r, x.check(planner, plan, laterCommand))
 		return r
 	}
 
 	return nil
+}
+
+// completeRequest writes the command that puts a CPU request into the template, or into its source.
+func (x *site) completeRequest(r *v1alpha1.Recommendation, o offer) {
+	if m := x.findManager(o.Change); m.HasSource() && !o.isBlocked() {
+		r.SourceCommand = x.fixCommand(m, o.Container, "--request", r.SuggestedValue)
+	}
+	x.completeRecommendation(r, o)
 }
 
 // describeContainer returns the facts that decide the container's next CPU request.

@@ -149,7 +149,7 @@ func (r LiveReader) checkProblem(ctx context.Context, w *Workload, p *summary.Pr
 				p.Recommendations = markUnchecked(p.Recommendations, err)
 				return
 			}
-			p.Recommendations[i] = workload.WaitingPod{Pod: pod, Cluster: cluster}.RecommendRequest(value.MilliValue())
+			p.Recommendations[i] = workload.WaitingPod{Pod: pod, Workload: w.id(), Cluster: cluster}.RecommendRequest(value.MilliValue())
 		case advice.IncreaseMemoryLimits:
 			cluster, canCheck := w.clusterFor(p.Recommendations)
 			if !canCheck {

@@ -32,6 +32,8 @@ type Cluster struct {
 	Prometheus Prometheus
 	Operator   Operator
 	From       string
+	// NoDryRun disables the server-side dry runs of commands.
+	NoDryRun bool
 	// Window is how long to measure on the kubelets.
 	Window time.Duration
 	// Timeout limits each request. If it is 0, defaults apply.

@@ -54,6 +54,13 @@ func NewLiveReader(api client.Client) LiveReader {
 	return LiveReader{api, templates}
 }
 
+// LiveReader returns a reader that follows c.NoDryRun.
+func (c *Cluster) LiveReader() LiveReader {
+	r := NewLiveReader(c.API)
+	r.templates.SkipsDryRuns = c.NoDryRun
+	return r
+}
+
 // read returns a container's resources. The empty container name stands for the pod-level resources.
 func (r LiveReader) read(ctx context.Context, ref owner.Ref, container string, replicas int64) live {
 	id := change.Workload{Kind: owner.CanonicalKind(ref.Kind), Namespace: ref.Namespace, Name: ref.Name}

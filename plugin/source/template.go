@@ -14,7 +14,7 @@ import (
 
 // UpdateAdvice makes the advice of findings safe to print. Every command that shows advice must call it.
 func (c *Cluster) UpdateAdvice(ctx context.Context, containers []*Workload) {
-	NewLiveReader(c.API).update(ctx, containers, withDryRuns)
+	c.LiveReader().update(ctx, containers, withDryRuns)
 }
 
 // offerRemoval suggests removing the limit of a surveyed container, if nothing requires that limit. It also notes

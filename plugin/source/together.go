@@ -1,6 +1,8 @@
 package source
 
 import (
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
@@ -35,7 +37,13 @@ func (w *Workload) addJointCommand() {
 	if len(joint.Containers) == 0 || joint.Command == "" {
 		return
 	}
-	if change.NewPlanner(*w.cluster.Target).Admit(changes...) == "" && w.cluster.DryRun(changes...).Rejection == "" {
+	if change.NewPlanner(*w.cluster.Target).Admit(changes...) != "" {
+		return
+	}
+
+	// The joint command is printed with the warnings of w's own command.
+	outcome := w.cluster.DryRun(changes...)
+	if outcome.Rejection == "" && strings.Contains(w.Advice().Warnings, outcome.Unchecked) {
 		w.JointCommand = &joint
 	}
 }

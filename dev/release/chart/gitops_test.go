@@ -31,6 +31,7 @@ func checkProduction(t *testing.T, v values) {
 	assert.Contains(t, out["monitors.yaml"], "kind: PodMonitor")
 	assert.Contains(t, out["network-policy.yaml"], "kubernetes.io/metadata.name: monitoring")
 	assert.Contains(t, out["namespaces.yaml"], "kustomize.toolkit.fluxcd.io/prune: disabled")
+	assert.NotContains(t, v, "token", "the example grants more than the defaults")
 	checkReportersAreNamed(t, out)
 }
 

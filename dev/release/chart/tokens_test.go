@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/yaml"
 )
 
@@ -31,9 +32,18 @@ func TestTokensAreOnlyForKernelGossip(t *testing.T) {
 	}
 }
 
-// The DaemonSet controller counts Pending pods as unavailable, and any share of the nodes can be full.
-func TestPendingExportersBlockNoUpgrade(t *testing.T) {
-	assert.Contains(t, render(t, values{})["exporter.yaml"], `rollingUpdate: {maxUnavailable: "100%"}`)
+// The DaemonSet controller rounds maxUnavailable up, and counts broken and Pending exporters alike.
+func TestUpgradeKeepsHalfOfTheExportersAndToleratesPendingOnes(t *testing.T) {
+	setting := regexp.MustCompile(`maxUnavailable: "(.*)"`).FindStringSubmatch(render(t, values{})["exporter.yaml"])
+	require.NotNil(t, setting)
+
+	for nodes := 2; nodes <= 100; nodes++ {
+		unavailable, err := intstr.GetScaledValueFromIntOrPercent(new(intstr.FromString(setting[1])), nodes, true)
+		require.NoError(t, err)
+
+		assert.LessOrEqual(t, 2*unavailable, nodes, "a broken exporter leaves most of %d nodes unmeasured", nodes)
+		assert.Greater(t, unavailable, nodes/4, "Pending exporters on a quarter of %d nodes block the upgrade", nodes)
+	}
 }
 
 func TestTokensAreRequiredUnlessTheValuesSayOtherwise(t *testing.T) {
