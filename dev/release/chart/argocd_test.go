@@ -79,10 +79,10 @@ func (a argo) checkExample() {
 		assert.Contains(t, selected, want)
 	}
 
-	for account, want := range map[string]string{"kube-prometheus-stack-alertmanager": "yes", "kube-prometheus-stack-prometheus": "yes", "default": "no"} {
+	for _, account := range []string{"kube-prometheus-stack-alertmanager", "kube-prometheus-stack-prometheus", "default"} {
 		// kubectl fails if the answer is no.
 		mayReport, _ := a.Kubectl(t.Context(), nil, "auth", "can-i", "create", "kernelwhispers.kernel-gossip.dev", "--subresource=report", "-A",
 			"--as=system:serviceaccount:monitoring:"+account)
-		assert.Equal(t, want, strings.TrimSpace(mayReport), account)
+		assert.Equal(t, "no", strings.TrimSpace(mayReport), account)
 	}
 }

@@ -81,9 +81,9 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// clientWith returns a client that may read everything, and use more verbs on pods. It counts the requests that are not reads.
+// clientWith returns a client that may read everything, and use more verbs on pods and StatefulSets. It counts the requests that are not reads.
 func (b *bed) clientWith(t *testing.T, user, verbs string, writes *atomic.Int64) client.Client {
-	b.kubectl(t, "create", "clusterrole", user, "--verb="+verbs, "--resource=pods")
+	b.kubectl(t, "create", "clusterrole", user, "--verb="+verbs, "--resource=pods,statefulsets")
 	b.kubectl(t, "create", "clusterrolebinding", user, "--clusterrole="+user, "--user="+user)
 	b.kubectl(t, "create", "clusterrolebinding", user+"-reads", "--clusterrole=reads", "--user="+user)
 
@@ -105,14 +105,14 @@ func (b *bed) clientWith(t *testing.T, user, verbs string, writes *atomic.Int64)
 	return api
 }
 
-func TestShowMakesOneDryRunForEachCommand(t *testing.T) {
+func TestShowMakesTwoDryRunsForEachCommand(t *testing.T) {
 	t.Parallel()
 	b := setUp(t)
 	b.manifests(t)
 	ns := b.namespace(t, "shop")
 	b.kubectl(t, "apply", "-f", write(t, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reads}, rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]}`))
 	var writes atomic.Int64
-	editor := b.clientWith(t, "editor", "create", &writes)
+	editor := b.clientWith(t, "editor", "create,patch", &writes)
 	viewer := b.clientWith(t, "viewer", "get", &writes)
 
 	// The template of a StatefulSet is no valid pod without the volumes of its claims.
@@ -135,16 +135,27 @@ func TestShowMakesOneDryRunForEachCommand(t *testing.T) {
 	})
 	b.tooLow(t, ns, "StatefulSet", 1.2)
 
-	for api, isChecked := range map[client.Client]bool{editor: true, viewer: false} {
+	for _, api := range []client.Client{editor, viewer} {
 		writes.Store(0)
 		r := shown(t, api, ns, "web").Advice()
 
 		assert.Contains(t, r.Command, "--limits=cpu=1200m --requests=cpu=200m", r.Reason)
 		require.NotNil(t, r.StayGuaranteed)
 		assert.Contains(t, r.StayGuaranteed.Command, "--requests=cpu=1200m")
-		assert.EqualValues(t, 2, writes.Load())
-		assert.Equal(t, isChecked, !strings.Contains(r.Warnings, "you may not create pods"), r.Warnings)
+		assert.EqualValues(t, 4, writes.Load())
+		assert.Equal(t, api == viewer, strings.Contains(r.Warnings, "you may not create pods"), r.Warnings)
+		assert.Equal(t, api == viewer, strings.Contains(r.Warnings, "you need the permission to patch statefulsets"), r.Warnings)
 	}
+
+	writes.Store(0)
+	all, err := source.Findings(t.Context(), editor, ns)
+	require.NoError(t, err)
+	(&source.Cluster{API: editor, NoDryRun: true}).UpdateAdvice(t.Context(), all)
+	assert.Zero(t, writes.Load())
+	assert.Contains(t, all[0].Advice().Command, "--limits=cpu=1200m")
+	assert.Contains(t, all[0].Advice().Warnings, "not fully checked whether the cluster accepts the change, because --no-dry-run is set")
+	assert.Contains(t, all[0].Patch, "# It was not fully checked")
+
 	assert.Equal(t, "pod/web-0\n", b.kubectl(t, "get", "pods,persistentvolumeclaims", "-n", ns, "-o", "name"))
 
 	if !b.atLeast(t, 33) {
@@ -177,6 +188,17 @@ func TestShowOffersTheTemplateAfterAResizeHasHelped(t *testing.T) {
 	})
 
 	o.reportWaiting(t, pod, "Deployment")
+	const inTemplate = "kubectl set resources deployment/web -n shop -c app --requests=cpu=400m"
+	for _, m := range b.addTeam(t, false).members {
+		step, _ := shown(t, m.api, ns, "web").RequestStep()
+		require.NotNil(t, step, m.name)
+
+		getsTemplate := m.edits && !m.resizes
+		assert.Equal(t, getsTemplate, step.Command == inTemplate, "%s: %s", m.name, step.Command)
+		assert.Equal(t, getsTemplate, strings.Contains(step.Warnings, "stays Pending"), "%s: %s", m.name, step.Warnings)
+		assert.Equal(t, m.resizes, !strings.Contains(step.Warnings, "get and patch pods/resize"), "%s: %s", m.name, step.Warnings)
+	}
+
 	step, _ := shown(t, b.api, ns, "web").RequestStep()
 	require.NotNil(t, step)
 	_, err := b.run(t.Context(), step.Command)
@@ -189,7 +211,7 @@ func TestShowOffersTheTemplateAfterAResizeHasHelped(t *testing.T) {
 	waiting.Problems = nil // The finding is resolved.
 	(&source.Cluster{API: b.api}).UpdateAdvice(t.Context(), []*source.Workload{waiting})
 	require.NotNil(t, waiting.KeepResize)
-	assert.Equal(t, "kubectl set resources deployment/web -n shop -c app --requests=cpu=400m", waiting.KeepResize.Command)
+	assert.Equal(t, inTemplate, waiting.KeepResize.Command)
 	assert.Contains(t, waiting.KeepResize.Warnings, "needs 400m of CPU on its node")
 }
 

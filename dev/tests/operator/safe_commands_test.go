@@ -33,6 +33,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+	"github.com/kernel-gossip/kernel-gossip/plugin/source"
 )
 
 var (
@@ -45,7 +46,8 @@ var smallNode = compute("1500m", "1500Mi")
 
 // TestCommandsAreSafe generates workloads and runs each command that show prints for them. The API server
 // must then admit the pods of the changed template, and these pods must differ from the running pods only
-// as announced. If kubectl rollout restart keeps a workload's pods, so does the first command.
+// as announced. If kubectl rollout restart keeps a workload's pods, so does the first command. The commands
+// for a drawn user must succeed for that user and keep the pods, or they must be marked as unchecked.
 func TestCommandsAreSafe(t *testing.T) {
 	t.Parallel()
 	b := setUp(t)
@@ -61,6 +63,7 @@ func TestCommandsAreSafe(t *testing.T) {
 	o := b.startWith(t, shipped, freeAddress(t), "--namespace="+namespace).as(b.exporterToken(t))
 	podLevel := b.atLeast(t, 34)
 	hasPolicies := b.addPolicies(t)
+	team := b.addTeam(t, hasPolicies)
 	findings := store.NewKubernetes(t.Context(), b.api, store.Options{Logger: slog.New(slog.DiscardHandler)})
 
 	var judged, commands, resizes, lowered, managed, withheld, governed, waiting atomic.Uint64
@@ -77,8 +80,12 @@ func TestCommandsAreSafe(t *testing.T) {
 					resizes.Add(1)
 				}
 				ran := c.follow(c.advice(findings))
-				if c.running != nil && c.container != "" && c.wait(o) {
-					waiting.Add(1)
+				c.followAsMember(team, func(w *source.Workload) []v1alpha1.Recommendation { return w.Recommendations })
+				if c.running != nil && c.container != "" {
+					if c.wait(o) {
+						waiting.Add(1)
+					}
+					c.followAsMember(team, func(w *source.Workload) []v1alpha1.Recommendation { return w.Problem(summary.Waiting).Recommendations })
 				}
 				judged.Add(1)
 				commands.Add(ran)
@@ -94,7 +101,12 @@ func TestCommandsAreSafe(t *testing.T) {
 	t.Logf("%d workloads: %d commands (%d lower a value) and %d resizes were run; %d workloads have a manager, and %d others got no command",
 		judged.Load(), commands.Load(), lowered.Load(), resizes.Load(), managed.Load(), withheld.Load())
 	t.Logf("%d workloads have a policy, and %d waiting containers were resized", governed.Load(), waiting.Load())
+	t.Logf("the team's commands: %d checked (%d instead of a resize), %d unchecked, %d denied and %d rejected",
+		team.checked.Load(), team.insteadOfResize.Load(), team.unchecked.Load(), team.denied.Load(), team.rejected.Load())
 	if judged.Load() >= 50 { // Skip this check if -run selects a single seed.
+		assert.Greater(t, team.checked.Load(), judged.Load()/4, "too few of the team's commands were checked")
+		assert.Positive(t, team.denied.Load(), "no command was denied")
+		assert.Positive(t, team.rejected.Load(), "no change was rejected")
 		assert.Greater(t, commands.Load(), judged.Load()/2, "too few commands were checked")
 		assert.Greater(t, lowered.Load(), judged.Load()/20, "too few commands that lower a value were checked")
 		assert.Equal(t, b.atLeast(t, 33), resizes.Load() > judged.Load()/10, "%d resizes were checked", resizes.Load())
