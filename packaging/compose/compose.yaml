@@ -3,7 +3,8 @@ services:
   exporter:
     image: ghcr.io/kernel-gossip/kernel-gossip-exporter:v0.1.0
     build: {context: ../.., dockerfile: deploy/Dockerfile.exporter} # if the image can't be pulled
-    command: [--no-web.require-token] # Requests to a published port do not come from 127.0.0.1.
+    # Requests to a published port do not come from 127.0.0.1, so the exporter would reject them. The port is published only to this machine.
+    command: [--no-web.require-token]
     environment: {NODE_NAME: localhost} # the machine's name in alerts
     restart: unless-stopped
     # CAP_BPF loads programs and creates maps. CAP_PERFMON attaches the programs and lets them read kernel memory.

@@ -135,14 +135,14 @@ func TestShowMakesTwoDryRunsForEachCommand(t *testing.T) {
 	})
 	b.tooLow(t, ns, "StatefulSet", 1.2)
 
-	for _, api := range []client.Client{editor, viewer} {
+	for api, dryRuns := range map[client.Client]int{editor: 4, viewer: 5} { // The viewer also tries a resize.
 		writes.Store(0)
 		r := shown(t, api, ns, "web").Advice()
 
 		assert.Contains(t, r.Command, "--limits=cpu=1200m --requests=cpu=200m", r.Reason)
 		require.NotNil(t, r.StayGuaranteed)
 		assert.Contains(t, r.StayGuaranteed.Command, "--requests=cpu=1200m")
-		assert.EqualValues(t, 4, writes.Load())
+		assert.EqualValues(t, dryRuns, writes.Load())
 		assert.Equal(t, api == viewer, strings.Contains(r.Warnings, "you may not create pods"), r.Warnings)
 		assert.Equal(t, api == viewer, strings.Contains(r.Warnings, "you need the permission to patch statefulsets"), r.Warnings)
 	}

@@ -137,6 +137,7 @@ func (b *bed) addWebhooks(t *testing.T) {
 		},
 	}))
 
+	namespace := b.namespace(t, "webhooks")
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "large", Labels: map[string]string{"webhook": doublesLimit}}}
 		pod.Spec.Containers = []corev1.Container{{Name: "app", Image: "app", Resources: corev1.ResourceRequirements{Limits: compute("3", "")}}}
