@@ -125,6 +125,10 @@ func TestShowLeadsWithACommandThatPasses(t *testing.T) {
 		pod.Spec.Containers[0].Resources.Limits[corev1.ResourceCPU] = resource.MustParse("500m")
 		return nil
 	}
+	addsSidecar := func(pod *corev1.Pod) error {
+		pod.Spec.Containers = append(pod.Spec.Containers, corev1.Container{Name: "proxy", Resources: podWith(t, burstableApp).Spec.Containers[0].Resources})
+		return nil
+	}
 	onlyOwned := func(pod *corev1.Pod) error {
 		if owner := metav1.GetControllerOf(pod); owner == nil || owner.Kind != "ReplicaSet" {
 			return forbidden("pods must belong to a ReplicaSet")
@@ -140,23 +144,25 @@ func TestShowLeadsWithACommandThatPasses(t *testing.T) {
 		policy      policy
 		first, says string
 	}{
-		"both commands pass":         {guaranteed(), nil, kept, raised},
-		"only Guaranteed pods":       {guaranteed(), onlyGuaranteed, resize, raised},
-		"the old pods stay":          {objects{surging, podWith(t, guaranteedApp)}, onlyGuaranteed, raised, "pods must be Guaranteed"},
-		"the pod can't be resized":   {objects{recreated(t, guaranteedApp), oldKubelet}, onlyGuaranteed, "", "needs 1100m of CPU"},
-		"neither command passes":     {guaranteed(), always(forbidden("at most 1 CPU")), "", "at most 1 CPU"},
-		"a webhook rejects the pod":  {burstable(), always(apierrors.NewBadRequest(`admission webhook "x" denied the request: no`)), "", "denied the request: no"},
-		"a webhook raises a request": {burstable(), derivesRequest, "", "would raise the pod's request"},
-		"the old pod fills a quota":  {burstable(quotaOfLimits("1100m", "200m")), always(exceeded("team")), kept, "only after an old pod has ended"},
-		"an unread quota is full":    {burstable(quotaOfLimits("1100m", "200m")), always(exceeded("cluster")), "", "exceeded quota: cluster"},
-		"a webhook caps the limit":   {burstable(), capsLimit, "", "would set the CPU limit to 500m instead"},
-		"a policy rejects the user":  {burstable(), always(forbidden("only controllers create pods")), "", "add --no-dry-run"},
-		"a policy wants an owner":    {objects{recreated(t, burstableApp)}, onlyOwned, kept, ""},
-		"the quota has filled up":    {burstable(quotaOfLimits("2", "1600m")), nil, "", "raise the quota first, by 500m of limits.cpu"},
-		"its status lacks a pod":     {burstable(quotaOfLimits("2", "200m"), neighbor), nil, "", "raise the quota first, by 500m of limits.cpu"},
-		"read access":                {burstable(), always(forbidden(`User "x" cannot create resource "pods"`)), kept, "because you may not create pods"},
-		"no dry runs":                {burstable(), always(apierrors.NewBadRequest(`admission webhook "x" does not support dry run`)), kept, "the dry run failed"},
-		"a stuck rollout":            {objects{recreated(t, "{limits: {cpu: 1100m}}"), podWith(t, burstableApp), pending}, nil, "", "No running pod has the new limit"},
+		"both commands pass":                       {guaranteed(), nil, kept, raised},
+		"only Guaranteed pods":                     {guaranteed(), onlyGuaranteed, resize, raised},
+		"the old pods stay":                        {objects{surging, podWith(t, guaranteedApp)}, onlyGuaranteed, raised, "pods must be Guaranteed"},
+		"the pod can't be resized":                 {objects{recreated(t, guaranteedApp), oldKubelet}, onlyGuaranteed, "", "needs 1100m of CPU"},
+		"neither command passes":                   {guaranteed(), always(forbidden("at most 1 CPU")), "", "at most 1 CPU"},
+		"a webhook rejects the pod":                {burstable(), always(apierrors.NewBadRequest(`admission webhook "x" denied the request: no`)), "", "denied the request: no"},
+		"a webhook raises a request":               {burstable(), derivesRequest, "", "would raise the pod's request"},
+		"the old pod fills a quota":                {burstable(quotaOfLimits("1100m", "200m")), always(exceeded("team")), kept, "only after an old pod has ended"},
+		"an unread quota is full":                  {burstable(quotaOfLimits("1100m", "200m")), always(exceeded("cluster")), "", "exceeded quota: cluster"},
+		"a webhook raises a request, without pods": {objects{recreated(t, burstableApp)}, derivesRequest, "", "would raise the pod's request"},
+		"a webhook adds a sidecar, without pods":   {objects{recreated(t, burstableApp)}, addsSidecar, kept, ""},
+		"a webhook caps the limit":                 {burstable(), capsLimit, "", "would set the CPU limit to 500m instead"},
+		"a policy rejects the user":                {burstable(), always(forbidden("only controllers create pods")), "", "add --no-dry-run"},
+		"a policy wants an owner":                  {objects{recreated(t, burstableApp)}, onlyOwned, kept, ""},
+		"the quota has filled up":                  {burstable(quotaOfLimits("2", "1600m")), nil, "", "raise the quota first, by 500m of limits.cpu"},
+		"its status lacks a pod":                   {burstable(quotaOfLimits("2", "200m"), neighbor), nil, "", "raise the quota first, by 500m of limits.cpu"},
+		"read access":                              {burstable(), always(forbidden(`User "x" cannot create resource "pods"`)), kept, "because you may not create pods"},
+		"no dry runs":                              {burstable(), always(apierrors.NewBadRequest(`admission webhook "x" does not support dry run`)), kept, "the dry run failed"},
+		"a stuck rollout":                          {objects{recreated(t, "{limits: {cpu: 1100m}}"), podWith(t, burstableApp), pending}, nil, "", "No running pod has the new limit"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			answer := showWith(t, c.policy, append(c.objects, webFinding(0))...)

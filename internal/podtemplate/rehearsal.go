@@ -103,7 +103,7 @@ func (r rehearsal) checkPod(ctx context.Context, template corev1.PodTemplateSpec
 	pod := r.newPod(template)
 	err := r.api.Create(ctx, pod, client.DryRunAll)
 	if err == nil {
-		return r.checkAdmitted(before, planned, &pod.Spec, changes)
+		return r.checkAdmitted(ctx, before, planned, &pod.Spec, changes)
 	}
 
 	// The rejection hides the webhooks' changes and all later quotas.
@@ -121,7 +121,7 @@ func (r rehearsal) checkPod(ctx context.Context, template corev1.PodTemplateSpec
 
 // checkAdmitted compares the admitted pod with the plan, because defaults and webhooks can derive other values from
 // the new values.
-func (r rehearsal) checkAdmitted(before, planned, admitted *corev1.PodSpec, changes []change.Change) Outcome {
+func (r rehearsal) checkAdmitted(ctx context.Context, before, planned, admitted *corev1.PodSpec, changes []change.Change) Outcome {
 	w := r.workload
 	if len(w.Vertical) > 0 { // The autoscaler's webhook sets other values anyway.
 		return Outcome{}
@@ -132,7 +132,13 @@ func (r rehearsal) checkAdmitted(before, planned, admitted *corev1.PodSpec, chan
 
 	for _, name := range admission.Resources() {
 		request := func(spec *corev1.PodSpec) int64 { return admission.Amount(admission.Requests(spec), name) }
-		if len(w.Running) > 0 && request(admitted) > max(request(&w.Running[0].Spec), request(planned)) {
+		if request(admitted) <= request(planned) {
+			continue
+		}
+
+		// The plan can lack what webhooks add to every pod, such as a sidecar.
+		alwaysAdded := max(0, request(r.findPresentSpec(ctx, before))-request(before))
+		if request(admitted) > request(planned)+alwaysAdded {
 			return Outcome{Rejection: "The API server would raise the pod's request too. " + change.NeedsRoom(name, request(admitted))}
 		}
 	}
@@ -143,6 +149,19 @@ func (r rehearsal) checkAdmitted(before, planned, admitted *corev1.PodSpec, chan
 		return Outcome{Rejection: cluster.Admit(before, admitted, w.Target.Pods)}
 	}
 	return Outcome{}
+}
+
+// findPresentSpec returns the spec of a pod without the change, or else the expected spec.
+func (r rehearsal) findPresentSpec(ctx context.Context, expected *corev1.PodSpec) *corev1.PodSpec {
+	if running := r.workload.Running; len(running) > 0 {
+		return &running[0].Spec
+	}
+
+	pod := r.newPod(r.template)
+	if r.api.Create(ctx, pod, client.DryRunAll) != nil {
+		return expected
+	}
+	return &pod.Spec
 }
 
 // newPod returns the pod that the workload's controller would create from a template.

@@ -80,7 +80,9 @@ func TestCommandsAreSafe(t *testing.T) {
 					resizes.Add(1)
 				}
 				ran := c.follow(c.advice(findings))
-				c.followAsMember(team, func(w *source.Workload) []v1alpha1.Recommendation { return w.Recommendations })
+				for range 3 {
+					c.followAsMember(team, func(w *source.Workload) []v1alpha1.Recommendation { return w.Recommendations })
+				}
 				if c.running != nil && c.container != "" {
 					if c.wait(o) {
 						waiting.Add(1)

@@ -250,6 +250,7 @@ func (c *trial) followAsMember(team *team, pick func(*source.Workload) []v1alpha
 func (c *trial) reset() {
 	t, api := c.t, c.bed.api
 	*c.template = *c.original.DeepCopy()
+	c.object.SetResourceVersion("") // A command may have changed the workload.
 	require.NoError(t, api.Update(t.Context(), c.object))
 
 	if c.quota != nil {
