@@ -38,6 +38,7 @@ const unseenWorkloads = "unseen harmed workloads get the warning despite a stall
 // atRealSpeed lists the scenarios that run with -real-speed. Only those about harmed workloads can share a cluster.
 var atRealSpeed = []scenario{
 	{"findings as installed by the README", testInstalled},
+	{"the README's first notification has the limit", testFirstNotification},
 	{"harmed workloads in a short outage notify their team", testShortOutage},
 	{"healthy software gets no warning", testHealthy},
 	{"harmed workloads get the warning and a working fix", testHarmed},
@@ -70,7 +71,6 @@ var plan = []stage{{
 		{"exporter restarted", testExporterRestart},
 		{"documented commands", testDocumented},
 		{"examples for users of Prometheus", testPrometheusPage},
-		{"the first notification", testFirstNotification},
 		{"two teams get their own alerts, and set a threshold", testTeams},
 		{"60 more pods at once", testCrowd},
 		{"API server down for a minute", testOutage},

@@ -16,7 +16,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/dev/demo/sample"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
-	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
@@ -66,22 +65,16 @@ func (e *env) startSample(t *testing.T) {
 	e.kubectl(t, "rollout", "status", "deployment/sample", "-n", e.Namespace, "--timeout=5m")
 }
 
-// testFirstNotification gives the cluster's Alertmanager the tutorial's values, and waits for the message about the sample.
+// testFirstNotification gives the cluster's Alertmanager the tutorial's values before the sample starts. The first
+// message must have the limit. That needs real speed, because shortened rules fire before the exporter has a limit.
 func testFirstNotification(t *testing.T, e *env) {
-	e.in(t, "first-notification").startSample(t)
-
-	// The shortened rules fire before the exporter has a limit. A reader adds the route after show has printed that limit.
-	e.until(t, 6*time.Minute, "the limit in the alert", func(t T) {
-		alerts := must(program.Get(ctx, cluster.AlertmanagerURL+"/api/v2/alerts?filter=namespace=first-notification&filter=alertname="+harmfulAlert))(t)
-		require.Contains(t, string(alerts), "Set a CPU limit")
-	})
-
 	slack := newInbox(t)
 	e.reloadAlertmanager(t, routeExample(t, slack.URL, slackOnly))
 	t.Cleanup(func() { e.reloadAlertmanager(t, alertmanagerConfig(t)) })
+	e.in(t, "first-notification").startSample(t)
 
 	var message string
-	e.until(t, 2*time.Minute, "the message about the sample", func(t T) {
+	e.until(t, 10*time.Minute, "the message about the sample", func(t T) {
 		message = slack.findMessage("deployment/sample")
 		require.NotEmpty(t, message)
 	})
