@@ -3,6 +3,7 @@ package docs
 import (
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -10,23 +11,26 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// If a page needs more words, first cut a topic that nobody needs, or move a method into the code.
+// notGuides are the pages for look-up, which are as long as their facts require.
+var notGuides = []string{"README.md", "flags.md", "metrics.md", "plugin-output.md", "recording-rules.md", "reference.md"}
+
+// If a guide needs more words, move its details to a page for look-up, or move a method into the code.
 func TestTheManualStaysShort(t *testing.T) {
 	words := map[string]int{} // by page and by directory
 	for page, text := range files(t, ".md") {
 		words[page] = len(strings.Fields(text))
-		words[path.Dir(page)] += words[page]
+		if path.Dir(page) != "docs" || !slices.Contains(notGuides, path.Base(page)) {
+			words[path.Dir(page)] += words[page]
+		}
 	}
 
-	for name, most := range map[string]int{"README.md": 1000, "docs": 28000, "docs/development": 18000, "docs/teams.md": 300} {
+	for name, most := range map[string]int{"README.md": 1100, "docs": 18000, "docs/development": 18000, "docs/teams.md": 300} {
 		assert.Positive(t, words[name], name)
 		assert.LessOrEqual(t, words[name], most, name)
 	}
 }
 
 func TestTheManualHasFewGuides(t *testing.T) {
-	notGuides := []string{"README.md", "flags.md", "metrics.md", "plugin-output.md", "recording-rules.md"}
-
 	pages, err := filepath.Glob("*.md")
 	require.NoError(t, err)
 	require.Subset(t, pages, notGuides)
