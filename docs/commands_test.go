@@ -47,6 +47,17 @@ func TestTheReadmesSamplesAreFromTheGuide(t *testing.T) {
 	assert.Subset(t, captured(sample, pages["docs/machine.md"]), shown)
 }
 
+// The tests of the installation run only the first page's copy of a command.
+func TestTheReadmeInstallsLikeTheGuide(t *testing.T) {
+	pages := files(t, ".md")
+	_, section, _ := strings.Cut(pages["README.md"], "\n## Install\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+
+	shown := commandsToTest(section)
+	require.NotEmpty(t, shown)
+	assert.Subset(t, commandsToTest(pages["docs/install.md"]), shown)
+}
+
 func TestExamplesUseTheChartsVersion(t *testing.T) {
 	chart := files(t, "Chart.yaml")["deploy/chart/Chart.yaml"]
 	want := captured(regexp.MustCompile(`(?m)^version: (\S+)`), chart)
