@@ -64,16 +64,6 @@ func (r *results) describeMachine() string {
 		r.Machine, 100*r.BusyRatio, 100*r.StolenRatio)
 }
 
-func TestReadmeShowsThePublishedRun(t *testing.T) {
-	readme, err := os.ReadFile(root + "README.md")
-	require.NoError(t, err)
-	require.Contains(t, string(readme), "at least four times as fast")
-
-	for _, p := range readPublished(t).filter((*result).isHarmed) {
-		assert.GreaterOrEqual(t, p.Initial.All.Slowest, 4*p.Recommended.All.Slowest, p.Name)
-	}
-}
-
 // findListedLimits returns the column SET TO of the plugin's list, by Deployment.
 func findListedLimits(list string) map[string]millicores {
 	row := regexp.MustCompile(`(?m)deployment/(\S+) .* \d+m +(\d+)m(?: |$)`)

@@ -3,6 +3,7 @@ package servers
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"os"
 	"slices"
 	"testing"
@@ -143,7 +144,7 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 		require.False(t, steps[len(steps)-1].Saturated, name)
 		seconds := *steps[len(steps)-1].Seconds
 		assert.True(t, withinFactor(factor, seconds, clientSeconds), "%s: the replay gives %.3f s", name, seconds)
-		rows = append(rows, []string{name, milliseconds(clientSeconds), milliseconds(seconds)})
+		rows = append(rows, []string{name, fmt.Sprintf("%.2f", seconds/clientSeconds)})
 	}
 
 	for _, run := range readPeriods(t, "testdata").Runs {
@@ -160,7 +161,7 @@ func TestReplayedQueueTimesAgainstTheClientsDelay(t *testing.T) {
 		compare(run.Shape+", on the busy node", run, busy.find(run.Shape).clientDelay(), busyFactor)
 	}
 
-	table := markdown.Table([]string{"server", "client's delay", "queue time"}, rows)
+	table := markdown.Table([]string{"server", "queue time, as a multiple of the client's delay"}, rows)
 	assert.NoError(t, markdown.Check(page, "queue", table, *update))
 }
 
