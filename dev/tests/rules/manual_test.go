@@ -71,6 +71,31 @@ func TestReadmeQueryAndAlert(t *testing.T) {
 	assert.Equal(t, wording(alert.Annotations.Get("description")), wording(shown))
 }
 
+func TestTheMainRunbookNeedsOnlyPromQL(t *testing.T) {
+	const end = 25 * minute
+	s := playRules(t, end, func(s *simulation) {
+		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
+		s.scrape(replica{kind: "Deployment", workload: "calm", pod: "calm-0", serves: true}, minute)
+	})
+	queries, err := scenario.Blocks("../../..", "rules/runbooks/KernelGossipCPULimitHarmful.md", "With only Grafana and PromQL", "promql")
+	require.NoError(t, err)
+
+	answers := func(workload string) (values []float64) {
+		for _, query := range queries {
+			for _, sample := range s.query(strings.NewReplacer("NAMESPACE", "shop", "NAME", workload).Replace(query), end) {
+				values = append(values, sample.F)
+			}
+		}
+		return values
+	}
+
+	const delaySeconds, limitCores, throttledShare = 0.15, 1.1, 0.4
+	harmed := answers("web")
+	require.Len(t, harmed, len(queries))
+	assert.InDeltaSlice(t, []float64{requestsDelayed.multiple, delaySeconds, limitCores, throttledShare}, harmed, 0.001)
+	assert.Equal(t, []float64{0}, answers("calm"), "only the last query has a result after a fix")
+}
+
 func TestTheGuidesPromtoolExample(t *testing.T) {
 	const page, heading = "docs/prometheus.md", "Test the rules with promtool"
 	example := readExample(t, page, heading, "yaml")
