@@ -14,9 +14,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/dev/testbed/browser"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 )
@@ -47,7 +49,7 @@ func start(t *testing.T, bin string, unprivileged bool, args ...string) (cmd *ex
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, os.RemoveAll(tmp)) })
 	require.NoError(t, os.Chmod(tmp, 0o777))
-	ctx, cancel := context.WithTimeout(t.Context(), 6*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 9*time.Minute)
 	t.Cleanup(cancel)
 	cmd = exec.CommandContext(ctx, filepath.Join(bin, "demo"), args...)
 	cmd.Dir, cmd.Env = tmp, append(os.Environ(), "TMPDIR="+tmp)
@@ -98,8 +100,11 @@ func assertNothingLeft(t *testing.T, tmp, bin, printed string) {
 		assert.Contains(t, printed, "REPLAY", "neither a cgroup nor a replay")
 		return
 	}
-	client := made[1] + "-client"
-	for _, pattern := range []string{cgroupRoot + made[1], cgroupRoot + "/*" + made[1], cgroupRoot + client, cgroupRoot + "/*" + client} {
+	var patterns []string
+	for _, suffix := range []string{"", "-client", unfixedSuffix, unfixedSuffix + "-client"} {
+		patterns = append(patterns, cgroupRoot+made[1]+suffix, cgroupRoot+"/*"+made[1]+suffix)
+	}
+	for _, pattern := range patterns {
 		found, err := filepath.Glob(pattern)
 		require.NoError(t, err)
 		assert.Empty(t, found, "cgroups")
@@ -163,14 +168,61 @@ func TestLiveDemo(t *testing.T) {
 	}
 
 	bin := build(t)
-	cmd, tmp, lines := start(t, bin, false)
-	printed := lines("")
+	cmd, tmp, lines := start(t, bin, false, "-keep")
+	printed := lines("A second server")
+	assertPagesShowHarm(t, printed)
+
+	// Only an interruption ends the demo.
+	require.NoError(t, syscall.Kill(findChild(t, cmd.Process.Pid, "kernel-gossip-exporter"), syscall.SIGTERM))
+	printed += lines("keeps running despite")
+	require.NoError(t, cmd.Process.Signal(syscall.SIGINT))
+	printed += lines("")
 	require.NoError(t, cmd.Wait(), printed)
 	t.Log(printed)
 
 	assert.Contains(t, printed, "live on this machine's kernel")
 	assertStory(t, printed)
 	assertNothingLeft(t, tmp, bin, printed)
+}
+
+// assertPagesShowHarm opens both pages in Chromium, and waits for the harm of the unfixed server.
+func assertPagesShowHarm(t *testing.T, printed string) {
+	t.Helper()
+	page, stop, err := browser.Start(t.Context())
+	require.NoError(t, err)
+	defer stop()
+
+	for _, program := range []string{"exporter", "operator"} {
+		address := regexp.MustCompile(program + ` +(http://\S+)`).FindStringSubmatch(printed)
+		require.NotNil(t, address, printed)
+		require.NoError(t, chromedp.Do(page, chromedp.Navigate(address[1]+"?q="+unfixedSuffix)))
+
+		assert.EventuallyWithT(t, func(t *assert.CollectT) {
+			text, err := chromedp.Run(page, chromedp.Evaluate[string](`document.querySelector("main").innerText`))
+			require.NoError(t, err)
+			assert.Regexp(t, `(?s)unfixed\.service.*latency [+>]\d`, text)
+		}, 3*time.Minute, 2*time.Second, program)
+	}
+}
+
+// findChild returns the ID of the process that a parent has started from the named program.
+func findChild(t *testing.T, parent int, name string) int {
+	t.Helper()
+	processes, err := filepath.Glob("/proc/[0-9]*")
+	require.NoError(t, err)
+
+	for _, process := range processes {
+		status, _ := os.ReadFile(process + "/status") // The process may have exited.
+		binary, _ := os.Readlink(process + "/exe")
+		if strings.Contains(string(status), "\nPPid:\t"+strconv.Itoa(parent)+"\n") && filepath.Base(binary) == name {
+			pid, err := strconv.Atoi(filepath.Base(process))
+			require.NoError(t, err)
+			return pid
+		}
+	}
+
+	require.FailNow(t, "the demo runs no "+name)
+	return 0
 }
 
 // assertStory checks that a server with low usage was slow and became fast, and that the client agrees.
