@@ -10,11 +10,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
-	"github.com/prometheus/common/version"
 	"github.com/prometheus/exporter-toolkit/web"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 	"github.com/kernel-gossip/kernel-gossip/operator/enrich"
 	"github.com/kernel-gossip/kernel-gossip/operator/intake"
@@ -111,7 +111,7 @@ func newFindingsPage(ctx context.Context, o *options, b *backend, guard *intake.
 	o.page.Visible = guard.Visible
 	o.page.Cluster = b.cluster != nil
 	o.page.ExporterNamespace = o.exporter.Namespace
-	o.page.Version = name + " " + version.Info()
+	o.page.Version = name + " " + cli.DescribeVersion()
 	o.page.Log = log
 	if p := &o.prometheus; p.client != nil {
 		o.page.Containers = func(ctx context.Context) (int, time.Time, error) {

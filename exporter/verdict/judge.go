@@ -32,6 +32,7 @@ type history struct {
 	counterHistory
 	limit   limitHistory
 	restart limitRestart
+	onset   onset
 }
 
 // Decide sets the verdict of each container. It must be called with every sample, before that sample is published.
@@ -101,6 +102,7 @@ func (h *history) decide(c *sampler.Container, now time.Time) *event.Verdict {
 		d.judgeConnections(&h.counterHistory)
 	}
 	d.judgeEvents(h, c, now)
+	c.IsNewlyThrottled = h.onset.follow(ofLimit != nil, now)
 
 	if harm.IsHarm(ofLimit) {
 		h.limit.rememberHarm(ofLimit, now.Add(-c.HarmTime.Age))

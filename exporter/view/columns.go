@@ -83,14 +83,21 @@ func FormatShare(share *float64) string {
 // IsHarmed reports whether a row has an impact that the alerts warn about.
 func IsHarmed(r *Row) bool { return harm.IsHarm(r.Impact) }
 
+func isHarmedNow(r *Row) bool { return IsHarmed(r) && !harm.IsPast(r.Impact) }
+
+func wasHarmedEarlier(r *Row) bool { return IsHarmed(r) && harm.IsPast(r.Impact) }
+
 // Summarize counts the containers, the throttled containers and the harmed containers.
 func Summarize(ranking *Ranking) string {
 	throttled := Count(ranking.Containers, func(r *Row) bool { return ptr.Deref(r.ThrottleRatio, 0) > limit.Budget })
 	text := fmt.Sprintf("%s, %d throttled", printable.Count(ranking.Total, "container"), throttled)
 
 	// "0 harmed" would claim too much, because measuring a delay takes a minute.
-	if harmed := Count(ranking.Containers, IsHarmed); harmed > 0 {
+	if harmed := Count(ranking.Containers, isHarmedNow); harmed > 0 {
 		text += fmt.Sprintf(", %d harmed", harmed)
+	}
+	if earlier := Count(ranking.Containers, wasHarmedEarlier); earlier > 0 {
+		text += fmt.Sprintf(", %d harmed earlier", earlier)
 	}
 	return text
 }

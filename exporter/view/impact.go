@@ -21,7 +21,20 @@ func (r *Row) setImpact(snap *sampler.Snapshot) {
 	r.Impact = harm.OfVerdict(r.Sampled.Verdict, snap.At)
 
 	showsNoHarm := harm.TypeOf(r.Impact) == v1alpha1.ImpactNoMeasuredHarm && !harm.HasRareRequests(r.Impact)
-	r.DelayPending = showsNoHarm && snap.IsEarly()
+	r.DelayPending = showsNoHarm && (snap.IsEarly() || r.Sampled.IsNewlyThrottled)
+}
+
+// describeImpact returns sentences without a final period.
+func (r *Row) describeImpact() string {
+	if !r.DelayPending {
+		return harm.Describe(r.Impact)
+	}
+
+	text := "The delay is still being measured, which takes up to two minutes"
+	if seconds := r.Impact.DelaySeconds; seconds > 0 {
+		text += ". The first measurements show a delay of " + harm.FormatSeconds(seconds)
+	}
+	return text
 }
 
 // Rank returns the live containers of a sample, the worst impact first. It returns nil before the first sample.

@@ -68,7 +68,7 @@ func NewPage(ctx context.Context, cfg PageConfig) (*Page, error) {
 		return nil, err
 	}
 
-	p.live = live.New(ctx, live.Options{Templates: templates, Next: p.trail.nextSample, Every: updateEvery, Log: cfg.Log})
+	p.live = live.New(ctx, live.Options{Templates: templates, Next: p.trail.nextSample, Every: updateEvery, Forms: true, Log: cfg.Log})
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /{$}", p.serveList)
 	mux.HandleFunc("GET /container", p.serveContainer)

@@ -87,17 +87,17 @@ func (p *Page) buildContainerView(namespace, pod, name string) (containerView, i
 	v.Chart = drawChart(p.trail.pointsOf(c.Group.ID), v.Limit, snap.At)
 	v.Times = clockTimes(snap.At, trailLength)
 	if p.Record != nil {
-		recorded := p.Record(record.Query{Namespace: namespace, Pod: pod, Container: name})
-		v.History = drawHistory(recorded, snap.At)
-		v.LastThrottling = describeLastThrottling(recorded, snap.At)
+		query := record.Query{Namespace: namespace, Pod: pod, Container: name}
+		v.History = drawHistory(p.Record(query), snap.At)
+
+		query.Step = time.Second
+		v.LastThrottling = describeLastThrottling(p.Record(query), snap.At)
 	}
 
 	row := newRow(c)
 	row.setImpact(snap)
 	v.Impact = row.ImpactText()
-	if !row.DelayPending {
-		v.ImpactDetail = harm.Describe(row.Impact)
-	}
+	v.ImpactDetail = row.describeImpact()
 	v.Harmed = IsHarmed(&row)
 
 	v.Cause = describeThrottling(c)
@@ -270,7 +270,7 @@ func cpuCountersSection(c *sampler.Container) section {
 
 // gapSection explains the gap between the reported CPU usage and the container's demand.
 func gapSection(c *sampler.Container) section {
-	s := section{Title: "Components of the gap", Note: "averaged over the same window as the reported usage, if any"}
+	s := section{Title: "Components of the gap", Note: "time that threads lost, in milliseconds per second (ms/s); averaged over the same window as the reported usage, if any"}
 	g := c.Gap
 	if g == nil {
 		return s

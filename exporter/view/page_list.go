@@ -3,20 +3,27 @@ package view
 import (
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
 
-// maxRows is the maximum number of containers in the table, unless the user requests all rows.
-const maxRows = 50
+const (
+	// maxRows is the maximum number of containers in the table, unless the user requests all rows.
+	maxRows = 50
+	// maxSearch is the maximum length of a search, in bytes.
+	maxSearch = 200
+)
 
 // query holds the URL parameters of the table.
 type query struct {
 	namespace string // show only this namespace; empty shows all namespaces
+	search    string
 	sort      string
 	ascending bool
 	all       bool
@@ -25,6 +32,7 @@ type query struct {
 // parseQuery parses the URL parameters. If the sort column is unknown, the table is sorted by impact.
 func parseQuery(v url.Values) query {
 	q := query{namespace: v.Get("namespace"), sort: ByImpact, all: v.Get("all") == "1"}
+	q.search = event.Truncate(strings.TrimSpace(v.Get("q")), maxSearch)
 	if slices.ContainsFunc(SortKeys(), func(c SortKey) bool { return c.Key == v.Get("sort") }) {
 		q.sort = v.Get("sort")
 	}
@@ -39,6 +47,17 @@ func parseQuery(v url.Values) query {
 	}
 
 	return q
+}
+
+// matches reports whether every word of the search occurs in a row's names or in its impact.
+func (q query) matches(r *Row) bool {
+	text := strings.ToLower(r.Namespace + "/" + r.Pod + " " + r.Container + " " + r.ImpactText())
+	for word := range strings.FieldsSeq(strings.ToLower(q.search)) {
+		if !strings.Contains(text, word) {
+			return false
+		}
+	}
+	return true
 }
 
 func (q query) url() string { return "./?" + q.encode() }
@@ -63,6 +82,9 @@ func (q query) encode() string {
 	if q.namespace != "" {
 		v.Set("namespace", q.namespace)
 	}
+	if q.search != "" {
+		v.Set("q", q.search)
+	}
 
 	return v.Encode()
 }
@@ -82,7 +104,7 @@ func (q query) columnHeadings() []heading {
 
 	var out []heading
 	for _, c := range append([]Column{name}, Columns(q.sort)...) {
-		target := query{namespace: q.namespace, sort: c.Key, ascending: c.Key == ByName, all: q.all}
+		target := query{namespace: q.namespace, search: q.search, sort: c.Key, ascending: c.Key == ByName, all: q.all}
 		h := heading{Column: c}
 		if c.Key == q.sort {
 			target.ascending = !q.ascending
@@ -157,12 +179,13 @@ type common struct {
 
 type listView struct {
 	common
-	Total    int
-	Summary  string
-	Harmed   bool
-	Rows     []row
-	Headings []heading
-	More     string // URL with all rows; empty if all are shown
+	Namespace, Search string
+	Total             int // the containers that match the search
+	Summary           string
+	Harmed            bool
+	Rows              []row
+	Headings          []heading
+	More              string // URL with all rows; empty if all are shown
 }
 
 func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
@@ -185,7 +208,7 @@ func (p *Page) buildCommonView(snap *sampler.Snapshot) common {
 // buildListView returns the data of the list page.
 func (p *Page) buildListView(q query) listView {
 	snap := p.snapshotOf(q.namespace)
-	v := listView{common: p.buildCommonView(snap), Headings: q.columnHeadings()}
+	v := listView{common: p.buildCommonView(snap), Headings: q.columnHeadings(), Namespace: q.namespace, Search: q.search}
 	v.ListURL = q.url()
 	ranking := Rank(snap)
 	if ranking == nil {
@@ -193,7 +216,7 @@ func (p *Page) buildListView(q query) listView {
 	}
 
 	v.Summary = Summarize(ranking)
-	v.Harmed = Count(ranking.Containers, IsHarmed) > 0
+	v.Harmed = Count(ranking.Containers, isHarmedNow) > 0
 
 	var wayBack string
 	if q != parseQuery(nil) {
@@ -204,6 +227,10 @@ func (p *Page) buildListView(q query) listView {
 	Sort(ranking.Containers, q.sort, q.ascending)
 	for _, r := range ranking.Containers {
 		v.Emulated = v.Emulated || r.Source == reported.SourceEmulation
+		if !q.matches(&r) {
+			continue
+		}
+
 		v.Rows = append(v.Rows, row{
 			Row:   r,
 			ID:    evidenceURL(r.Sampled),

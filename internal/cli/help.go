@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -105,4 +106,13 @@ func groupFlags(flags []*kingpin.FlagModel, groups []FlagGroup) []section {
 	}
 
 	return slices.DeleteFunc(all, func(s section) bool { return len(s.Flags) == 0 })
+}
+
+// DescribeVersion returns the version for a page's footer. Unlike version.Info, it omits what the build has not set.
+func DescribeVersion() string {
+	text := cmp.Or(version.Version, "development build")
+	if revision := version.GetRevision(); revision != "unknown" {
+		text += " (revision " + revision + ")"
+	}
+	return text
 }

@@ -40,7 +40,7 @@ function refresh() {
   }
   if (postponed === null) shownAt = heardAt;
 
-  const time = new Date(shownAt).toLocaleTimeString();
+  const time = new Date(shownAt).toLocaleTimeString("en-GB", { timeZone: "UTC" }) + " UTC";
   if (Date.now() - heardAt > maxSilence) setState("old", `No connection. This data is from ${time}.`);
   else if (postponed !== null && isSelecting()) setState("old", `Paused while text is selected. This data is from ${time}.`);
   else if (isConnected) setState("live", "connected");

@@ -106,15 +106,18 @@ func (h *handler) picture(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	b, err := h.source.Birth(r.Context(), namespace, pod)
+	wantsHTML := strings.Contains(r.Header.Get("Accept"), "text/html")
 	switch {
 	case err != nil:
 		h.fail(w, r, err)
+	case b == nil && wantsHTML:
+		h.render(w, r, http.StatusNotFound, "missing", namespace+"/"+pod)
 	case b == nil:
 		http.Error(w, fmt.Sprintf("no birth certificate of pod %s/%s: the pod started before the exporter, or its certificate was deleted. "+
 			"%s lists all certificates",
 			namespace, pod, BirthsPath), http.StatusNotFound)
-	case strings.Contains(r.Header.Get("Accept"), "text/html"):
-		h.render(w, r, "birth", birthPage{
+	case wantsHTML:
+		h.render(w, r, http.StatusOK, "birth", birthPage{
 			Name:    namespace + "/" + b.Spec.PodName,
 			Summary: summarizeBirth(&b.Spec),
 			Stages:  listStages(&b.Spec),
@@ -148,16 +151,17 @@ func (h *handler) list(w http.ResponseWriter, r *http.Request) {
 	slices.SortFunc(all, func(a, b store.BirthEntry) int {
 		return cmp.Or(b.Created.Compare(a.Created), strings.Compare(a.Namespace, b.Namespace), strings.Compare(a.Pod, b.Pod))
 	})
-	h.render(w, r, "list", birthList{len(all), all[:min(len(all), listed)]})
+	h.render(w, r, http.StatusOK, "list", birthList{len(all), all[:min(len(all), listed)]})
 }
 
-func (h *handler) render(w http.ResponseWriter, r *http.Request, name string, data any) {
+func (h *handler) render(w http.ResponseWriter, r *http.Request, status int, name string, data any) {
 	var page bytes.Buffer
 	if err := h.pages.ExecuteTemplate(&page, name, data); err != nil {
 		h.fail(w, r, err)
 		return
 	}
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
 	_, _ = page.WriteTo(w)
 }
 

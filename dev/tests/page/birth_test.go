@@ -86,3 +86,14 @@ func podStart(namespace, pod string) event.PodCreation {
 		}},
 	}
 }
+
+func TestAMissingStartLinksToAllStarts(t *testing.T) {
+	b := newBrowser(t)
+	b.allowOutages() // The status is 404.
+	b.open(serveBirths(t, oneBirth{}).URL + view.BirthsPath + "shop/web-0")
+	assert.Contains(t, b.text(), "No start of shop/web-0")
+
+	b.click("nav a")
+	b.await(`document.querySelector(".starts") !== null`)
+	assert.Contains(t, b.text(), "1 certificate. It shows")
+}

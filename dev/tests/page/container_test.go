@@ -31,7 +31,7 @@ func TestAServicesPageSaysWhenItWasThrottled(t *testing.T) {
 	}
 	b.open(s.URL + servicePage)
 
-	assert.Contains(t, b.text(), "The container is idle now. The latest throttling in the last 30 minutes lasted from 03:04:01 to 03:04:41 UTC, and reached 50% of the CPU periods.")
+	assert.Contains(t, b.text(), "The container is idle now. The latest throttling lasted from 03:04:01 or earlier to 03:04:41 UTC, and affected 50% of the CPU periods.")
 	assert.Positive(t, eval[float64](b, `document.querySelector(".history path.throttled").getBBox().width`))
 	assert.Equal(t, []string{"03:05:11", "03:05:41", "03:06:11 UTC", "02:36:11", "02:51:11", "03:06:11 UTC"},
 		eval[[]string](b, `[...document.querySelectorAll(".times span")].map(e => e.innerText)`))

@@ -94,7 +94,7 @@ func TestOldDataIsMarkedUntilThePageRecovers(t *testing.T) {
 
 		resume := c.fail()
 		t.Cleanup(resume)
-		b.await(`/^No connection. This data is from \d+:\d\d:\d\d/.test(` + stateText + `)`)
+		b.await(`/^No connection. This data is from \d\d:\d\d:\d\d UTC\.$/.test(` + stateText + `)`)
 		assert.Equal(t, "fixed", eval[string](b, `getComputedStyle(document.getElementById("state")).position`), "the mark is visible at any scroll position")
 
 		resume()

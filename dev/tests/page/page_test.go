@@ -3,6 +3,7 @@
 package page
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -28,6 +29,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	"github.com/kernel-gossip/kernel-gossip/exporter/verdict"
 	"github.com/kernel-gossip/kernel-gossip/exporter/view"
+	"github.com/kernel-gossip/kernel-gossip/internal/cli"
 )
 
 // hostile is a cgroup path with markup, quotes and control characters.
@@ -136,6 +138,8 @@ type node struct {
 	n       int
 	// edit changes each sample before it is published. It may be nil.
 	edit func(*sampler.Snapshot)
+	// If judge is nil, each sample is judged alone.
+	judge *verdict.Judge
 }
 
 func newNode(t *testing.T) *node {
@@ -145,6 +149,7 @@ func newNode(t *testing.T) *node {
 	var err error
 	s.page, err = view.NewPage(ctx, view.PageConfig{
 		Snapshot: s.snap.Load, Record: s.records.Record, MetricsPath: "/metrics", CgroupMount: "/sys/fs/cgroup", Node: "node-1", Log: slog.New(slog.DiscardHandler),
+		Version: cli.DescribeVersion(),
 	})
 	require.NoError(t, err)
 	s.server = newServer(t, s.page, stop)
@@ -178,7 +183,7 @@ func (s *node) tick() {
 	if s.edit != nil {
 		s.edit(snap)
 	}
-	new(verdict.Judge).Decide(snap)
+	cmp.Or(s.judge, new(verdict.Judge)).Decide(snap)
 	s.snap.Store(snap)
 	s.records.Observe(snap)
 	s.page.Observe(snap)
