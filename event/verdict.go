@@ -58,10 +58,12 @@ func (k HarmKind) IsByLimit() bool { return k == HarmDelay || k == HarmDatagrams
 // Harm is one kind of harm with its size.
 type Harm struct {
 	Kind HarmKind `json:"kind" is:"name"`
-	// Multiple is the size divided by its threshold, but at least 1. It is 1 for harm without a size.
+	// Multiple is the size divided by its threshold, but at least 1. It is 1 for a single event, and at least 4 for saturation.
 	Multiple float64 `json:"multiple" min:"1"`
 	// Ratio is the size of harm that is a share of the time or of the connections.
 	Ratio float64 `json:"ratio,omitempty" max:"1"`
+	// WaitSeconds is the size of a server's wait for a CPU, unless that harm is ending.
+	WaitSeconds float64 `json:"wait_seconds,omitempty" max:"604800"`
 	// MayBeOutlier reports that a delay rests on so few requests that some replica of a large fleet always has one.
 	MayBeOutlier bool `json:"may_be_outlier,omitempty"`
 }
@@ -73,6 +75,9 @@ type Impact struct {
 	DelaySeconds              float64 `json:"delay_seconds,omitempty" max:"604800"`
 	LowerBound                bool    `json:"lower_bound,omitempty"`
 	DelayedPercentage         float64 `json:"delayed_percentage,omitempty" max:"100"`
+	ShareUnknown              string  `json:"share_unknown,omitempty" is:"line" max:"63"`
+	MeanDelaySeconds          float64 `json:"mean_delay_seconds,omitempty" max:"604800"`
+	WaitSeconds               float64 `json:"wait_seconds,omitempty" max:"604800"`
 	RareRequestDelaySeconds   float64 `json:"rare_request_delay_seconds,omitempty" max:"604800"`
 	Percentage                float64 `json:"percentage,omitempty" max:"100"`
 	QueueSeconds              float64 `json:"queue_seconds,omitempty" max:"604800"`

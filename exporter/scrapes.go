@@ -72,6 +72,10 @@ const defaultPort = "9955"
 
 // labelServices returns the metrics of a set. Outside of Kubernetes, the rules need the machine's name as the namespace.
 func (o *options) labelServices(set *collector.Set, inKubernetes bool) containerMetrics {
+	if inKubernetes {
+		set.Node = o.node
+	}
+
 	return func(last time.Time, target string) iter.Seq[*dto.MetricFamily] {
 		if inKubernetes {
 			return set.Since(last, "")

@@ -4,15 +4,18 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"github.com/prometheus/common/expfmt"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/collector"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 )
@@ -53,4 +56,29 @@ func TestAServiceIsAWorkloadOfItsMachine(t *testing.T) {
 
 		assert.Contains(t, response.Body.String(), `namespace="`+c.namespace+`",pod="",pod_team="",qos="",uid="",`+c.want+"} 1", name)
 	}
+}
+
+func TestHarmToANodesServiceHasItsNodeAndName(t *testing.T) {
+	app := kingpin.New("exporter", "")
+	selection := collector.Flags(app)
+	_, err := app.Parse(nil)
+	require.NoError(t, err)
+
+	service := sampler.Container{
+		Container: "/agent.service", Settings: &sampler.Settings{},
+		Verdict: &event.Verdict{Harms: []event.Harm{{Kind: event.HarmOOMKill, Multiple: 1}}},
+	}
+	snapshot := func() *sampler.Snapshot {
+		return &sampler.Snapshot{At: time.Now(), Containers: []sampler.Container{service}}
+	}
+	set := collector.New(selection, snapshot, time.Now, slog.New(slog.DiscardHandler))
+
+	const inKubernetes = true
+	var text strings.Builder
+	for family := range (&options{node: "node-1"}).labelServices(set, inKubernetes)(time.Time{}, "10.0.0.1:9955") {
+		_, err := expfmt.MetricFamilyToText(&text, family)
+		require.NoError(t, err)
+	}
+
+	assert.Contains(t, text.String(), `kernel_gossip_harm{container="/agent.service",kind="oom_kill",namespace="node-1",pod="",workload="/agent.service",workload_kind="Cgroup"} 1`)
 }

@@ -23,7 +23,21 @@ const (
 	ImpactNoMeasuredHarm     ImpactType = "NoMeasuredHarm"
 )
 
-// Impact is the worst harm that a problem is measured to cause.
+// ShareUnknownReason says why a server has no share of delayed requests. Later releases may add reasons.
+//
+// +kubebuilder:validation:MaxLength=63
+type ShareUnknownReason string
+
+// The reasons for an unknown share.
+const (
+	ShareMultiplexed ShareUnknownReason = "Multiplexed"
+	ShareHeld        ShareUnknownReason = "Held"
+	ShareStreamed    ShareUnknownReason = "Streamed"
+	ShareIncomplete  ShareUnknownReason = "Incomplete"
+)
+
+// Impact is the worst harm that a problem is measured to cause. The delay that the views show is the longest of
+// delaySeconds, waitSeconds and, if the impact is harm, queueSeconds.
 type Impact struct {
 	// Type is Restarts, OOMKills, DelayedRequests, DroppedDatagrams, DroppedConnections, Stalled (on memory or waiting
 	// for a CPU), QueuedWork, SlowerBatch, NoMeasuredHarm or SlowerStart. NoMeasuredHarm does not mean
@@ -38,6 +52,12 @@ type Impact struct {
 	LowerBound bool `json:"lowerBound,omitempty"`
 	// DelayedPercentage is the share of the requests that lost more than 50 ms. It is absent if it is 0 or unknown.
 	DelayedPercentage Percent `json:"delayedPercentage,omitempty"`
+	// ShareUnknown says why delayedPercentage is unknown: Multiplexed, Held, Streamed or Incomplete.
+	ShareUnknown ShareUnknownReason `json:"shareUnknown,omitempty"`
+	// MeanDelaySeconds is the mean time that the delayed requests of one minute lost to the CPU limit.
+	MeanDelaySeconds Seconds `json:"meanDelaySeconds,omitempty"`
+	// WaitSeconds is how long the slowest 1% of requests waited for a busy CPU.
+	WaitSeconds Seconds `json:"waitSeconds,omitempty"`
 	// RareRequestDelaySeconds is the typical throttled time of rare requests, which may be probes or scrapes.
 	RareRequestDelaySeconds Seconds `json:"rareRequestDelaySeconds,omitempty"`
 	// Percentage is the share of dropped connections, or of the time in which the container was stalled.
@@ -53,7 +73,7 @@ type Impact struct {
 	// LatencySensitive is true if the impact is harm only because the workload is latency-sensitive. The type is
 	// then QueuedWork, or DelayedRequests with the typical delay of rare requests in delaySeconds.
 	LatencySensitive bool `json:"latencySensitive,omitempty"`
-	// MaxDelaySeconds is the threshold by which the exporter judged the delay or the queue time.
+	// MaxDelaySeconds is the threshold by which the exporter judged the delay, the queue time or the wait.
 	MaxDelaySeconds Seconds `json:"maxDelaySeconds,omitempty"`
 	// LastSeen is the time at which this impact was last measured. It is absent while the impact continues.
 	LastSeen *metav1.Time `json:"lastSeen,omitempty"`

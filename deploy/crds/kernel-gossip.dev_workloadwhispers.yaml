@@ -158,7 +158,13 @@ spec:
                         type: boolean
                       maxDelaySeconds:
                         description: MaxDelaySeconds is the threshold by which the
-                          exporter judged the delay or the queue time.
+                          exporter judged the delay, the queue time or the wait.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      meanDelaySeconds:
+                        description: MeanDelaySeconds is the mean time that the delayed
+                          requests of one minute lost to the CPU limit.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -185,6 +191,11 @@ spec:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
                         type: boolean
+                      shareUnknown:
+                        description: 'ShareUnknown says why delayedPercentage is unknown:
+                          Multiplexed, Held, Streamed or Incomplete.'
+                        maxLength: 63
+                        type: string
                       sourceSilent:
                         description: |-
                           SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -197,6 +208,12 @@ spec:
                           harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
+                      waitSeconds:
+                        description: WaitSeconds is how long the slowest 1% of requests
+                          waited for a busy CPU.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                     required:
                     - type
                     type: object
@@ -415,7 +432,13 @@ spec:
                         type: boolean
                       maxDelaySeconds:
                         description: MaxDelaySeconds is the threshold by which the
-                          exporter judged the delay or the queue time.
+                          exporter judged the delay, the queue time or the wait.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      meanDelaySeconds:
+                        description: MeanDelaySeconds is the mean time that the delayed
+                          requests of one minute lost to the CPU limit.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -442,6 +465,11 @@ spec:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
                         type: boolean
+                      shareUnknown:
+                        description: 'ShareUnknown says why delayedPercentage is unknown:
+                          Multiplexed, Held, Streamed or Incomplete.'
+                        maxLength: 63
+                        type: string
                       sourceSilent:
                         description: |-
                           SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -454,6 +482,12 @@ spec:
                           harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
+                      waitSeconds:
+                        description: WaitSeconds is how long the slowest 1% of requests
+                          waited for a busy CPU.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                     required:
                     - type
                     type: object
@@ -1098,7 +1132,13 @@ spec:
                         type: boolean
                       maxDelaySeconds:
                         description: MaxDelaySeconds is the threshold by which the
-                          exporter judged the delay or the queue time.
+                          exporter judged the delay, the queue time or the wait.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      meanDelaySeconds:
+                        description: MeanDelaySeconds is the mean time that the delayed
+                          requests of one minute lost to the CPU limit.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -1125,6 +1165,11 @@ spec:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
                         type: boolean
+                      shareUnknown:
+                        description: 'ShareUnknown says why delayedPercentage is unknown:
+                          Multiplexed, Held, Streamed or Incomplete.'
+                        maxLength: 63
+                        type: string
                       sourceSilent:
                         description: |-
                           SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -1137,6 +1182,12 @@ spec:
                           harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
+                      waitSeconds:
+                        description: WaitSeconds is how long the slowest 1% of requests
+                          waited for a busy CPU.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                     required:
                     - type
                     type: object
@@ -1265,7 +1316,13 @@ spec:
                     type: boolean
                   maxDelaySeconds:
                     description: MaxDelaySeconds is the threshold by which the exporter
-                      judged the delay or the queue time.
+                      judged the delay, the queue time or the wait.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  meanDelaySeconds:
+                    description: MeanDelaySeconds is the mean time that the delayed
+                      requests of one minute lost to the CPU limit.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1292,6 +1349,11 @@ spec:
                     description: Saturated is true if the container keeps using its
                       whole CPU quota, so that a backlog may grow.
                     type: boolean
+                  shareUnknown:
+                    description: 'ShareUnknown says why delayedPercentage is unknown:
+                      Multiplexed, Held, Streamed or Incomplete.'
+                    maxLength: 63
+                    type: string
                   sourceSilent:
                     description: |-
                       SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -1304,6 +1366,12 @@ spec:
                       harmless, because not every delay can be measured.
                     maxLength: 63
                     type: string
+                  waitSeconds:
+                    description: WaitSeconds is how long the slowest 1% of requests
+                      waited for a busy CPU.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                 required:
                 - type
                 type: object
@@ -1429,7 +1497,15 @@ spec:
                               type: boolean
                             maxDelaySeconds:
                               description: MaxDelaySeconds is the threshold by which
-                                the exporter judged the delay or the queue time.
+                                the exporter judged the delay, the queue time or the
+                                wait.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            meanDelaySeconds:
+                              description: MeanDelaySeconds is the mean time that
+                                the delayed requests of one minute lost to the CPU
+                                limit.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1457,6 +1533,11 @@ spec:
                               description: Saturated is true if the container keeps
                                 using its whole CPU quota, so that a backlog may grow.
                               type: boolean
+                            shareUnknown:
+                              description: 'ShareUnknown says why delayedPercentage
+                                is unknown: Multiplexed, Held, Streamed or Incomplete.'
+                              maxLength: 63
+                              type: string
                             sourceSilent:
                               description: |-
                                 SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -1469,6 +1550,12 @@ spec:
                                 harmless, because not every delay can be measured.
                               maxLength: 63
                               type: string
+                            waitSeconds:
+                              description: WaitSeconds is how long the slowest 1%
+                                of requests waited for a busy CPU.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
                           required:
                           - type
                           type: object
@@ -1690,7 +1777,15 @@ spec:
                               type: boolean
                             maxDelaySeconds:
                               description: MaxDelaySeconds is the threshold by which
-                                the exporter judged the delay or the queue time.
+                                the exporter judged the delay, the queue time or the
+                                wait.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
+                            meanDelaySeconds:
+                              description: MeanDelaySeconds is the mean time that
+                                the delayed requests of one minute lost to the CPU
+                                limit.
                               maximum: 604800
                               minimum: 0
                               type: number
@@ -1718,6 +1813,11 @@ spec:
                               description: Saturated is true if the container keeps
                                 using its whole CPU quota, so that a backlog may grow.
                               type: boolean
+                            shareUnknown:
+                              description: 'ShareUnknown says why delayedPercentage
+                                is unknown: Multiplexed, Held, Streamed or Incomplete.'
+                              maxLength: 63
+                              type: string
                             sourceSilent:
                               description: |-
                                 SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -1730,6 +1830,12 @@ spec:
                                 harmless, because not every delay can be measured.
                               maxLength: 63
                               type: string
+                            waitSeconds:
+                              description: WaitSeconds is how long the slowest 1%
+                                of requests waited for a busy CPU.
+                              maximum: 604800
+                              minimum: 0
+                              type: number
                           required:
                           - type
                           type: object
@@ -1974,7 +2080,13 @@ spec:
                           type: boolean
                         maxDelaySeconds:
                           description: MaxDelaySeconds is the threshold by which the
-                            exporter judged the delay or the queue time.
+                            exporter judged the delay, the queue time or the wait.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        meanDelaySeconds:
+                          description: MeanDelaySeconds is the mean time that the
+                            delayed requests of one minute lost to the CPU limit.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -2001,6 +2113,11 @@ spec:
                           description: Saturated is true if the container keeps using
                             its whole CPU quota, so that a backlog may grow.
                           type: boolean
+                        shareUnknown:
+                          description: 'ShareUnknown says why delayedPercentage is
+                            unknown: Multiplexed, Held, Streamed or Incomplete.'
+                          maxLength: 63
+                          type: string
                         sourceSilent:
                           description: |-
                             SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -2013,6 +2130,12 @@ spec:
                             harmless, because not every delay can be measured.
                           maxLength: 63
                           type: string
+                        waitSeconds:
+                          description: WaitSeconds is how long the slowest 1% of requests
+                            waited for a busy CPU.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                       required:
                       - type
                       type: object
@@ -2140,7 +2263,13 @@ spec:
                           type: boolean
                         maxDelaySeconds:
                           description: MaxDelaySeconds is the threshold by which the
-                            exporter judged the delay or the queue time.
+                            exporter judged the delay, the queue time or the wait.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
+                        meanDelaySeconds:
+                          description: MeanDelaySeconds is the mean time that the
+                            delayed requests of one minute lost to the CPU limit.
                           maximum: 604800
                           minimum: 0
                           type: number
@@ -2167,6 +2296,11 @@ spec:
                           description: Saturated is true if the container keeps using
                             its whole CPU quota, so that a backlog may grow.
                           type: boolean
+                        shareUnknown:
+                          description: 'ShareUnknown says why delayedPercentage is
+                            unknown: Multiplexed, Held, Streamed or Incomplete.'
+                          maxLength: 63
+                          type: string
                         sourceSilent:
                           description: |-
                             SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -2179,6 +2313,12 @@ spec:
                             harmless, because not every delay can be measured.
                           maxLength: 63
                           type: string
+                        waitSeconds:
+                          description: WaitSeconds is how long the slowest 1% of requests
+                            waited for a busy CPU.
+                          maximum: 604800
+                          minimum: 0
+                          type: number
                       required:
                       - type
                       type: object
@@ -2592,7 +2732,13 @@ spec:
                         type: boolean
                       maxDelaySeconds:
                         description: MaxDelaySeconds is the threshold by which the
-                          exporter judged the delay or the queue time.
+                          exporter judged the delay, the queue time or the wait.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
+                      meanDelaySeconds:
+                        description: MeanDelaySeconds is the mean time that the delayed
+                          requests of one minute lost to the CPU limit.
                         maximum: 604800
                         minimum: 0
                         type: number
@@ -2619,6 +2765,11 @@ spec:
                         description: Saturated is true if the container keeps using
                           its whole CPU quota, so that a backlog may grow.
                         type: boolean
+                      shareUnknown:
+                        description: 'ShareUnknown says why delayedPercentage is unknown:
+                          Multiplexed, Held, Streamed or Incomplete.'
+                        maxLength: 63
+                        type: string
                       sourceSilent:
                         description: |-
                           SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -2631,6 +2782,12 @@ spec:
                           harmless, because not every delay can be measured.
                         maxLength: 63
                         type: string
+                      waitSeconds:
+                        description: WaitSeconds is how long the slowest 1% of requests
+                          waited for a busy CPU.
+                        maximum: 604800
+                        minimum: 0
+                        type: number
                     required:
                     - type
                     type: object

@@ -30,6 +30,7 @@ type Exposition struct {
 	labels        map[labelKey]*dto.LabelPair
 	exporterStart *timestamppb.Timestamp
 	classicOnly   bool
+	node          string // see Set.Node
 	errs          []error
 
 	subjects    slab[Subject]

@@ -3,6 +3,7 @@ package collector
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	dto "github.com/prometheus/client_model/go"
@@ -19,18 +20,20 @@ import (
 func newHarm(m *families) update {
 	multiple := m.perWorkload("harm",
 		"Harm as a multiple of its threshold, and at least 1. Present only while that harm occurred in the last minute, at the current CPU limit. "+
-			"The CPU limit causes the kinds delay (the longer of the delay and the queue time, divided by max_delay_seconds), datagrams (10 per second) and restart. "+
-			"The other kinds are cpu_wait (50% of the runnable time), connections (5%), memory_stall (10% of the time), oom_kill and host_tampering. A single event is 1 for 90 seconds. A delay or a loss falls to 1 shortly before it ends.", "kind")
+			"The CPU limit causes the kinds delay (the longer of requests_harmful_delay_seconds and harm_queue_seconds, divided by max_delay_seconds, but at least 4 while the container is saturated), datagrams (10 per second) and restart. "+
+			"The other kinds are cpu_wait (harm_wait_seconds divided by max_delay_seconds, or else 50% of the runnable time), connections (5%), memory_stall (10% of the time), oom_kill and host_tampering. A single event is 1 for 90 seconds. A delay or a loss falls to 1 shortly before it ends.", "kind")
 	outlier := m.perWorkload("harm_outlier",
 		"1 while harm of the kind delay rests on so few requests that chance can explain it in a workload with many replicas.", "kind")
 	ratio := m.perWorkload("harm_ratio",
-		"Size of the harm of the kinds cpu_wait, connections and memory_stall, from 0 to 1.", "kind")
+		"Share of the time or of the connections, from 0 to 1, during harm of the kinds cpu_wait, connections and memory_stall.", "kind")
+	waited := m.perWorkload("harm_wait_seconds",
+		"Time in seconds that the slowest 1% of a server's requests waited for a busy CPU in up to five minutes. Present during harm of the kind cpu_wait, if the requests are measured and the wait reaches max_delay_seconds.")
 	delayed := m.perWorkload("requests_harmful_delay_seconds",
 		"Time in seconds that the CPU limit added to 1% of the requests in up to five minutes, or 0 unless there is harm of the kind delay. "+
 			"evidence=requests_delayed is measured for the slowest 1%, or for the rare requests of a latency-sensitive workload. evidence=work_delayed is a lower bound for the most affected 1%. "+
 			"At most one of them is above 0. Present during such harm, and while requests_is_server is 1.", "evidence")
 	queue := m.perWorkload("harm_queue_seconds",
-		"The value of cpu_throttle_queue_seconds, while it comes with harm of the kind delay.")
+		"The value of cpu_throttle_queue_seconds, while it is the size of harm of the kind delay. It is then longer than requests_harmful_delay_seconds.")
 	dropped := m.perWorkload("cpu_throttle_dropped_datagrams_per_second",
 		"Datagrams per second that a full receive buffer dropped in up to five minutes at the current limit (BPF; needs the collector network). Present only during harm of the kind datagrams.")
 	lost := m.perContainer(histogram, "request_throttled_seconds",
@@ -57,6 +60,10 @@ func newHarm(m *families) update {
 			out.addForWorkload(c, outlier, 1, string(h.Kind))
 		}
 
+		if h.WaitSeconds > 0 {
+			out.addForWorkload(c, waited, h.WaitSeconds)
+		}
+
 		switch i := c.Verdict.OfLimit; {
 		case h.Ratio > 0:
 			out.addForWorkload(c, ratio, h.Ratio, string(h.Kind))
@@ -72,7 +79,7 @@ func newHarm(m *families) update {
 		v := c.Verdict
 		limited := c
 		if i := slices.IndexFunc(out.Containers, func(s *Subject) bool { return v.Parent != "" && s.Container.Container == v.Parent }); i >= 0 {
-			limited = out.Containers[i]
+			limited = out.asWorkload(out.Containers[i])
 		}
 
 		out.addFor(limited, needed, v.NeededCores, c.workload.Name, c.workload.Kind, c.Settings.Team)
@@ -88,6 +95,8 @@ func newHarm(m *families) update {
 			if c.Settings == nil { // An alert would begin without its team, and then move.
 				continue
 			}
+
+			c = out.asWorkload(c)
 			if c.HasThreshold && c.Group.Gone.IsZero() {
 				out.addForWorkload(c, settings, 1, c.Settings.Budget, strconv.FormatBool(c.Settings.LatencySensitive))
 			}
@@ -117,6 +126,20 @@ func newHarm(m *families) update {
 			}
 		}
 	}
+}
+
+// asWorkload names a service on a Kubernetes node as on a machine, so that its alert has a subject. Its other series
+// keep an empty namespace, which tells them from the series of pods.
+func (e *Exposition) asWorkload(c *Subject) *Subject {
+	isNodeService := e.node != "" && c.workload.Name == "" && strings.HasPrefix(c.Container.Container, "/")
+	if !isNodeService || c.labelErr != nil {
+		return c
+	}
+
+	named := &Subject{Container: c.Container, names: c.names, omitZeros: c.omitZeros}
+	named.workload = owner.Workload{Name: c.Container.Container, Kind: owner.ServiceKind}
+	named.names[0], named.labelErr = e.internLabel(c.names[0].Name, e.node)
+	return named
 }
 
 // addLostTime omits some of the probe's buckets, because each bucket is a series.

@@ -56,7 +56,7 @@ func detailMetrics() []string {
 // workload rules and the operator's queries read these metrics.
 func leanMetrics() []string {
 	return []string{
-		"container_info", "container_settings_info", "harm", "harm_outlier", "harm_ratio", "harm_queue_seconds", "request_throttled_seconds",
+		"container_info", "container_settings_info", "harm", "harm_outlier", "harm_ratio", "harm_queue_seconds", "harm_wait_seconds", "request_throttled_seconds",
 		"requests_harmful_delay_seconds", "cpu_throttle_dropped_datagrams_per_second", "cpu_limit_to_raise_cores", "cpu_limit_too_low_cores",
 		"cpu_periods_total", "cpu_throttled_periods_total", "cpu_throttled_seconds_total", "cpu_throttled_idle_seconds_total",
 		"cpu_effective_throttled_periods_total", "cpu_effective_periods_total", "cpu_limit_inherited", "cpu_throttled_by_pod",

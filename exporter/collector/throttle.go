@@ -20,7 +20,7 @@ func newThrottle(m *families) update {
 	explained := m.perContainer(gauge, "cpu_throttling_explained",
 		"1 if measured requests or exec probes explain the container's latest throttling (BPF). Present for up to an hour after such throttling, but not while requests are harmed or work keeps queuing.")
 	maxDelay := m.perContainer(gauge, "max_delay_seconds",
-		"Threshold in seconds by which the exporter judges the container's delays. It comes from the annotation kernel-gossip.dev/max-delay, or else from --max-delay. Present for about seven minutes after throttling.", "workload", "workload_kind")
+		"Threshold in seconds by which the exporter judges the container's delays. It comes from the annotation kernel-gossip.dev/max-delay, or else from --max-delay. Present for about seven minutes after throttling or harm.", "workload", "workload_kind")
 
 	return func(out *Exposition) {
 		measuresDurations := slices.ContainsFunc(out.Snapshot.Probes, func(p bpf.Status) bool {
@@ -32,7 +32,8 @@ func newThrottle(m *families) update {
 				out.addFor(c, bound, c.DelayLowerBound.Seconds())
 			}
 			if c.HasThreshold {
-				out.addFor(c, maxDelay, c.MaxDelaySeconds(), c.workload.Name, c.workload.Kind)
+				named := out.asWorkload(c)
+				out.addFor(named, maxDelay, c.MaxDelaySeconds(), named.workload.Name, named.workload.Kind)
 			}
 			if c.QueueSeconds != nil {
 				out.addFor(c, queue, *c.QueueSeconds)

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/bpf"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
@@ -88,6 +89,29 @@ func (l *Latency) DelayedShare() (share float64, isKnown bool) {
 	missesWork := l.Evidence().IsStreamed() || delay.MissesWork(l.Requests.SlowestSeconds, l.LowerBoundSeconds)
 	skipsMany := l.skippedShare > max(delay.SlowestShare, maxError*l.delayedShare)
 	return l.delayedShare, !missesWork && !skipsMany
+}
+
+// WhyShareIsUnknown returns why DelayedShare has no result, or "" if it has one. l may be nil.
+func (l *Latency) WhyShareIsUnknown() v1alpha1.ShareUnknownReason {
+	switch _, isKnown := l.DelayedShare(); {
+	case isKnown, l == nil:
+		return ""
+	case l.Withheld == event.RequestsHeld:
+		return v1alpha1.ShareHeld
+	case l.Withheld == event.RequestsMultiplexed:
+		return v1alpha1.ShareMultiplexed
+	case l.Evidence().IsStreamed():
+		return v1alpha1.ShareStreamed
+	}
+	return v1alpha1.ShareIncomplete
+}
+
+// MeanDelaySeconds returns the mean time that the delayed requests of the trailing window lost, or 0 if it is unknown.
+func (c *Container) MeanDelaySeconds() float64 {
+	if c.Delayed == nil || c.Delayed.Throttled == 0 {
+		return 0
+	}
+	return c.Delayed.Delay.Seconds() / float64(c.Delayed.Throttled)
 }
 
 // LostTime is a histogram of the time that each request lost. Its counts are estimates of all requests, so that replicas add

@@ -60,13 +60,14 @@ func (n *settingsState) need(now time.Duration) {
 	n.neededUntil = now + keepSettingsFor
 }
 
-// updateSettings sets Container.Settings, Container.Threshold and Container.HasThreshold. It asks only about throttled
-// or harmed containers, because each workload costs requests to the API server.
+// updateSettings sets Container.Settings, Container.Threshold and Container.HasThreshold. It asks only about throttled,
+// waiting or harmed containers, because each workload costs requests to the API server.
 func (s *Sampler) updateSettings(st *state) {
 	out := &st.out
 	n := &st.settings
 	n.hasNewThreshold = false
-	if out.Trailing.wasThrottled() || st.verdict.isHarmed {
+	isWaitingServer := out.RequestWait.IsKnown && out.Trailing != nil && out.Trailing.mostlyWaits()
+	if out.Trailing.wasThrottled() || st.verdict.isHarmed || isWaitingServer {
 		n.need(s.elapsed)
 	}
 	if s.elapsed >= n.neededUntil {

@@ -40,8 +40,8 @@ func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
 
 	found.DelaySeconds = added.Seconds
 	found.LowerBound = added.AtLeast
-	if share, isKnown := c.Latency.DelayedShare(); isKnown && added.Seconds > 0 {
-		found.DelayedPercentage = 100 * share
+	if added.Seconds > 0 {
+		addShareAndMean(found, c)
 	}
 
 	return harm.Complete(found, harm.Context{
@@ -54,11 +54,23 @@ func impactOfLimit(c *sampler.Container) *v1alpha1.Impact {
 	})
 }
 
-// addHarmByLimit takes the result of impactOfLimit. Saturation has no size, so it counts as reaching the threshold.
+func addShareAndMean(i *v1alpha1.Impact, c *sampler.Container) {
+	i.ShareUnknown = c.Latency.WhyShareIsUnknown()
+	if share, isKnown := c.Latency.DelayedShare(); isKnown {
+		i.DelayedPercentage = 100 * share
+	}
+
+	// The mean covers a shorter time. If it is higher, it is about fewer requests than the slowest 1%.
+	if mean := c.MeanDelaySeconds(); mean <= i.DelaySeconds {
+		i.MeanDelaySeconds = mean
+	}
+}
+
+// addHarmByLimit takes the result of impactOfLimit.
 func (d *draft) addHarmByLimit(c *sampler.Container, i *v1alpha1.Impact) {
 	if harm.TypeOf(i) == v1alpha1.ImpactDelayedRequests || harm.IsSensitive(i) {
-		d.add(event.HarmDelay, max(i.DelaySeconds, i.QueueSeconds), harm.ThresholdOf(i).Seconds())
-		d.harms[len(d.harms)-1].MayBeOutlier = c.RequestsHarmed && c.Latency.RestsOnFewRequests()
+		d.add(event.HarmDelay, harm.SizeOfDelay(i), harm.ThresholdOf(i).Seconds())
+		d.harms[len(d.harms)-1].MayBeOutlier = c.RequestsHarmed && c.Latency.RestsOnFewRequests() && !harm.IsSaturated(i)
 	}
 	if i != nil && i.DroppedDatagramsPerSecond > 0 {
 		d.add(event.HarmDatagrams, i.DroppedDatagramsPerSecond, delay.HarmfulDropsPerSecond)

@@ -6,6 +6,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
@@ -20,32 +21,61 @@ func (d *draft) addShare(kind event.HarmKind, shown v1alpha1.ImpactType, share, 
 	d.show(&v1alpha1.Impact{Type: shown, Percentage: math.Round(100 * share)})
 }
 
+// judgeWaiting judges a server by the wait of its slowest requests, and other containers by their share of waiting time.
+// That share can be high while no client notices.
 func (d *draft) judgeWaiting(c *sampler.Container) {
 	t := c.Throttling
-	if t == nil || c.PodLevel {
+	if t == nil || c.PodLevel || t.Waited == 0 {
 		return
 	}
 
 	share := t.Waited.Seconds() / (t.Waited + t.Used).Seconds()
 	waitsNoticeably := t.Waited.Seconds() > limit.StarvedThreads*t.Window.Seconds()
+	waitsMostly := waitsNoticeably && share > limit.StarvedRatio
+	hasSevereStalls := c.RequestWait.IsLong && c.RequestWait.Seconds >= delay.SevereMultiple*c.Threshold.Seconds()
 	mostlyThrottled := t.Waited < t.WaitedThrottled
-	if !waitsNoticeably || mostlyThrottled || share <= limit.StarvedRatio {
+	if mostlyThrottled || (!waitsMostly && !hasSevereStalls) {
 		return
-	}
-
-	var workload owner.Ref // A cgroup outside of pods may be batch work too.
-	if c.Workload != nil {
-		workload = c.Workload.In(c.Namespace)
 	}
 
 	switch {
 	case c.WaitIsHarmless:
 		d.show(harm.None())
-	case workload.MayWait(c.IsServer()), c.Settings.AcceptsAnyThrottling():
+	case mayWait(c), c.Settings.AcceptsAnyThrottling():
 		d.show(&v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch})
+	case c.RequestWait.IsKnown:
+		d.addRequestWait(c, share)
 	default:
 		d.addShare(event.HarmCPUWait, v1alpha1.ImpactStalled, share, limit.StarvedRatio)
 	}
+}
+
+// mayWait reports whether waiting for a CPU only makes a container run longer.
+func mayWait(c *sampler.Container) bool {
+	if c.Workload == nil {
+		return !c.IsServer() && !owner.IsSystemService(c.Container)
+	}
+	return c.Workload.In(c.Namespace).MayWait(c.IsServer())
+}
+
+func (d *draft) addRequestWait(c *sampler.Container, share float64) {
+	w := c.RequestWait
+	shown := &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm, WaitSeconds: w.Seconds, MaxDelaySeconds: c.MaxDelaySeconds()}
+	if !w.IsLong {
+		d.show(shown)
+		return
+	}
+
+	found := event.Harm{Kind: event.HarmCPUWait, Multiple: 1, Ratio: share}
+	if multiple := w.Seconds / c.Threshold.Seconds(); multiple >= 1 && !w.IsFading {
+		found.Multiple = multiple
+		found.WaitSeconds = w.Seconds
+	}
+	d.harms = append(d.harms, found)
+
+	shown.Type = v1alpha1.ImpactStalled
+	shown.Percentage = math.Round(100 * share)
+	d.show(shown)
 }
 
 func (d *draft) judgeMemory(h *counterHistory) {

@@ -94,6 +94,37 @@ func waiting(c *sampler.Container, _ time.Duration) {
 	c.Throttling.Waited = 30 * time.Second
 }
 
+func mostlyRunning(c *sampler.Container, _ time.Duration) {
+	c.Throttling.Used = 40 * time.Second
+	c.Throttling.Waited = 5 * time.Second
+}
+
+func requestsWait(seconds float64) trait {
+	return func(c *sampler.Container, _ time.Duration) {
+		c.RequestWait = sampler.RequestWait{IsKnown: true, Seconds: seconds, IsLong: seconds > c.Threshold.Seconds()}
+	}
+}
+
+func cgroupAt(path string) trait {
+	return func(c *sampler.Container, _ time.Duration) {
+		c.Namespace = ""
+		c.Pod = ""
+		c.Workload = nil
+		c.Container = path
+	}
+}
+
+func saturated(c *sampler.Container, _ time.Duration) {
+	c.KeepsQueuing = true
+	c.Saturated = new(true)
+}
+
+// multiplexed has only the lower bound, which ends at one period.
+func multiplexed(c *sampler.Container, _ time.Duration) {
+	c.RequestsHarmed = true
+	c.Latency = &sampler.Latency{LowerBoundSeconds: new(0.1), Withheld: event.RequestsMultiplexed}
+}
+
 func stalled(scope evidence.MemoryScope, refaultsPerSecond uint64) trait {
 	return func(c *sampler.Container, elapsed time.Duration) {
 		c.Memory = sampler.Memory{
@@ -146,16 +177,23 @@ func TestHarmAndItsQuietTwins(t *testing.T) {
 		"a delay":                  {[]trait{delayed(0.2)}, event.HarmDelay, 4, "latency +200ms"},
 		"a delay that is ending":   {[]trait{delayed(0.2), fading}, event.HarmDelay, 1, "latency +200ms"},
 		"a strict threshold":       {[]trait{delayed(0.2), strict}, event.HarmDelay, 10, "latency +200ms"},
-		"the queue time counts":    {[]trait{delayed(0.2), queued}, event.HarmDelay, 60, "latency +200ms, queued ~3s"},
+		"the queue time counts":    {[]trait{delayed(0.2), queued}, event.HarmDelay, 60, "latency ~3.0s"},
 		"a delay with no budget":   {[]trait{delayed(0.2), budget("off")}, "", 0, "runs longer"},
 		"a consumer":               {[]trait{queued}, "", 0, "queued ~3s"},
-		"a sensitive consumer":     {[]trait{queued, sensitive}, event.HarmDelay, 60, "queued ~3s"},
+		"a sensitive consumer":     {[]trait{queued, sensitive}, event.HarmDelay, 60, "latency ~3.0s"},
 		"scrapes":                  {[]trait{heavily, rare}, "", 0, "rare requests +1.0s"},
 		"a sensitive webhook":      {[]trait{heavily, rare, sensitive}, event.HarmDelay, 20, "rare requests +1.0s"},
 		"lost datagrams":           {[]trait{dropping}, event.HarmDatagrams, 15, "drops 150 datagrams/s"},
 		"a busy neighbor":          {[]trait{waiting}, event.HarmCPUWait, 1.5, "stalled 75%"},
 		"a waiting Job":            {[]trait{waiting, batch}, "", 0, "runs longer"},
 		"waiting with no budget":   {[]trait{waiting, budget("off")}, "", 0, "runs longer"},
+		"a starved server":         {[]trait{waiting, requestsWait(1.2)}, event.HarmCPUWait, 24, "CPU wait +1.2s"},
+		"a wait nobody notices":    {[]trait{waiting, requestsWait(0.01)}, "", 0, "none measured"},
+		"a busy server's stalls":   {[]trait{mostlyRunning, requestsWait(1.2)}, event.HarmCPUWait, 24, "CPU wait +1.2s"},
+		"a busy server's jitter":   {[]trait{mostlyRunning, requestsWait(0.06)}, "", 0, ""},
+		"a starved service":        {[]trait{waiting, cgroupAt("/x.slice/report.service")}, event.HarmCPUWait, 1.5, "stalled 75%"},
+		"a waiting session":        {[]trait{waiting, cgroupAt("/user.slice/session-1.scope")}, "", 0, "runs longer"},
+		"a delay and a short wait": {[]trait{delayed(0.06), waiting, requestsWait(0.01)}, event.HarmDelay, 1.2, "latency +60ms"},
 		"waiting for itself":       {[]trait{waiting, forItself}, "", 0, "none measured"},
 		"thrashing":                {[]trait{stalled(evidence.ScopeContainer, 100)}, event.HarmMemoryStall, 5, "stalled 50%"},
 		"a node without memory":    {[]trait{stalled(evidence.ScopeNode, 0)}, event.HarmMemoryStall, 5, "stalled 50%"},
@@ -184,6 +222,67 @@ func TestHarmAndItsQuietTwins(t *testing.T) {
 	}
 
 	assert.Subset(t, found, event.HarmKinds(), "each kind of harm needs a case")
+}
+
+func TestEveryLastingHarmCanBeSevere(t *testing.T) {
+	drops := func(perSecond float64) trait {
+		return func(c *sampler.Container, _ time.Duration) { c.DroppedDatagramsPerSecond = perSecond }
+	}
+	stallsFor := func(percent time.Duration) trait {
+		return func(c *sampler.Container, elapsed time.Duration) {
+			c.Memory.Reclaim = &bpf.ReclaimStalls{Memcg: bpf.Histogram{Sum: elapsed * percent / 100}}
+		}
+	}
+	queues := func(seconds float64) trait {
+		return func(c *sampler.Container, _ time.Duration) {
+			c.KeepsQueuing = true
+			c.QueueSeconds = &seconds
+		}
+	}
+	tolerant := func(c *sampler.Container, _ time.Duration) {
+		c.Threshold = delay.Threshold{MaxSeconds: 0.5, IsStated: true}
+	}
+
+	found := []event.HarmKind{event.HarmRestart, event.HarmOOMKill, event.HarmHostTampering} // These notify at once.
+	for name, c := range map[string]struct {
+		kind         event.HarmKind
+		severe, mild []trait
+	}{
+		"measured requests":    {event.HarmDelay, []trait{delayed(0.2)}, []trait{delayed(0.19)}},
+		"a saturated pool":     {event.HarmDelay, []trait{delayed(0.06), saturated}, []trait{delayed(0.06)}},
+		"queued gRPC":          {event.HarmDelay, []trait{multiplexed, queues(0.9)}, []trait{multiplexed, queues(0.15)}},
+		"saturated gRPC":       {event.HarmDelay, []trait{multiplexed, saturated}, []trait{multiplexed}},
+		"tolerant gRPC":        {event.HarmDelay, []trait{tolerant, multiplexed, saturated}, []trait{tolerant, multiplexed, queues(0.9)}},
+		"a sensitive consumer": {event.HarmDelay, []trait{sensitive, saturated}, []trait{sensitive, queues(0.1)}},
+		"lost datagrams":       {event.HarmDatagrams, []trait{drops(40)}, []trait{drops(20)}},
+		"a starved server":     {event.HarmCPUWait, []trait{waiting, requestsWait(1)}, []trait{waiting, requestsWait(0.08)}},
+		"a tolerant server":    {event.HarmCPUWait, []trait{tolerant, waiting, requestsWait(2)}, []trait{tolerant, waiting, requestsWait(1)}},
+		"a full accept queue":  {event.HarmConnections, []trait{overflowing(30)}, []trait{overflowing(10)}},
+		"thrashing":            {event.HarmMemoryStall, []trait{stallsFor(50)}, []trait{stallsFor(20)}},
+	} {
+		found = append(found, c.kind)
+		for isSevere, traits := range map[bool][]trait{true: c.severe, false: c.mild} {
+			v := new(node).run(time.Minute, traits...)
+
+			require.True(t, v.Has(c.kind), name)
+			assert.Equal(t, isSevere, v.Harms[0].Multiple >= delay.SevereMultiple, "%s: %+v", name, v.Harms)
+		}
+	}
+
+	assert.Subset(t, found, event.HarmKinds(), "each kind of harm needs a case")
+}
+
+func TestAMissingShareHasItsReason(t *testing.T) {
+	measured := func(c *sampler.Container, _ time.Duration) {
+		c.Delayed = &sampler.Delayed{Requests: 100, Throttled: 10, Delay: time.Second}
+	}
+	describe := func(traits ...trait) string {
+		return harm.Describe(harm.FromEvent(new(node).run(time.Minute, traits...).OfLimit))
+	}
+
+	assert.Equal(t, "The CPU limit delays the slowest 1% of requests by 200 ms. The delayed requests lost 100 ms on average", describe(delayed(0.2), measured))
+	assert.Equal(t, "The CPU limit delays the slowest 1% of requests by about 3.0 s. That is an estimate of the queue time, including any background work. "+
+		"The share of delayed requests is unknown, because requests overlap on their connections, as with gRPC, HTTP/2 and DNS", describe(multiplexed, queued))
 }
 
 func TestAnIncidentIsRememberedUntilItsFix(t *testing.T) {

@@ -42,6 +42,7 @@ func TestSaturationIsNoDuration(t *testing.T) {
 		assert.True(t, IsClearlyWorse(&v1alpha1.Impact{Type: delayed, DelaySeconds: 2.5}, &server), name)
 		assert.True(t, IsClearlyWorse(&v1alpha1.Impact{Type: queued, QueueSeconds: 2.5}, &consumer), name)
 		assert.Negative(t, Compare(&server, unsaturated), name)
+		assert.Negative(t, Compare(&server, &v1alpha1.Impact{Type: delayed, DelaySeconds: 0.19}), "%s is severe", name)
 		assert.False(t, ExceedsByFactor(&server, unsaturated, 2), name)
 		assert.True(t, HasChanged(&server, unsaturated), name)
 
@@ -75,9 +76,9 @@ func TestImpactOfThrottling(t *testing.T) {
 		"no socket":           {"deployment", v1alpha1.Evidence{}, 0.088, "", "none measured"},
 		"a slow backend":      {"deployment", traced(0.45, 0.02), 0.056, "", "none measured"},
 		"held responses":      {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, RequestsWithheld: event.RequestsHeld}, 0.056, "", "none measured"},
-		"gRPC":                {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, QueueSeconds: new(0.332)}, 0.044, "", "latency >44ms, queued ~300ms"},
+		"gRPC":                {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, QueueSeconds: new(0.332)}, 0.044, "", "latency ~332ms"},
 		"a syslog receiver":   {"deployment", v1alpha1.Evidence{QueueSeconds: new(0.3), DroppedDatagramsPerSecond: 149.6}, 0.07, "", "drops 150 datagrams/s"},
-		"a DNS server":        {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, DroppedDatagramsPerSecond: 20}, 0.07, "", "latency >70ms, drops 20/s"},
+		"a DNS server":        {"deployment", v1alpha1.Evidence{Requests: &v1alpha1.Requests{}, DroppedDatagramsPerSecond: 20}, 0.07, "", "latency +70ms or more, drops 20/s"},
 		"a consumer":          {"deployment", v1alpha1.Evidence{QueueSeconds: new(0.772)}, 0.07, "", "queued ~800ms"},
 		"a Job has no queue":  {"job", v1alpha1.Evidence{QueueSeconds: new(58.0)}, 0.1, "", "runs longer"},
 		"batch work":          {"cronjob", v1alpha1.Evidence{}, 0.088, "", "runs longer"},
@@ -91,7 +92,8 @@ func TestImpactOfThrottling(t *testing.T) {
 		k.Status.Impact = &v1alpha1.Impact{Type: c.last}
 
 		assert.Equal(t, c.want, Cell(OfPod(k)), name)
-		assert.Equal(t, c.want, Column(OfPod(k)), name)
+		assert.Contains(t, c.want, Column(OfPod(k)), name)
+		assert.LessOrEqual(t, len(Column(OfPod(k))), 32, name)
 	}
 }
 
@@ -105,7 +107,8 @@ func TestATracedDelayNeverHidesAQueue(t *testing.T) {
 		cell, sentence string
 	}{
 		{0.1, "latency +60ms", traced},
-		{2.4, "latency +60ms, queued ~2s", pool + "Work queued behind the CPU limit for about 2 s, including any background work"},
+		{2.4, "latency ~2.4s", "The CPU limit delays the slowest 1% of requests by about 2.4 s. That is an estimate of the queue time, " +
+			"including any background work. Inside the server, they lost 60 ms. That excludes any wait in a client's connection pool"},
 		{60, "latency +60ms, saturated", pool + "The container is saturated, so a backlog may grow"},
 	} {
 		i := WithQueue(&v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.06}, delay.Queue{Seconds: &c.queueSeconds})
@@ -165,12 +168,14 @@ func TestWaitingHarmsOnlyServices(t *testing.T) {
 	}
 }
 
-func TestTheMeasuredDelayOrdersImpacts(t *testing.T) {
+func TestTheOneDelayOrdersImpacts(t *testing.T) {
 	worstFirst := []*v1alpha1.Impact{
-		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.5},
-		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.074, QueueSeconds: 6},
-		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.07},
 		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.04, LowerBound: true, QueueSeconds: 9},
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.074, QueueSeconds: 6},
+		{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 3, LatencySensitive: true},
+		{Type: v1alpha1.ImpactStalled, Percentage: 90, WaitSeconds: 1},
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.5},
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.07},
 		{Type: v1alpha1.ImpactDroppedDatagrams, DroppedDatagramsPerSecond: 150},
 		{Type: v1alpha1.ImpactDroppedDatagrams, DroppedDatagramsPerSecond: 15},
 		{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 10},
@@ -186,8 +191,8 @@ func TestTheMeasuredDelayOrdersImpacts(t *testing.T) {
 }
 
 func TestAShortenedColumnKeepsTheDelayAndItsTime(t *testing.T) {
-	past := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.12, QueueSeconds: 0.6, LastSeen: &metav1.Time{}}
+	past := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.12, QueueSeconds: 0.6, DroppedDatagramsPerSecond: 150, LastSeen: &metav1.Time{}}
 
-	assert.Equal(t, "latency +120ms, queued ~600ms (past)", Cell(past))
-	assert.Equal(t, "latency +120ms (past)", Column(past))
+	assert.Equal(t, "latency ~600ms, drops 150/s (past)", Cell(past))
+	assert.Equal(t, "latency ~600ms (past)", Column(past))
 }

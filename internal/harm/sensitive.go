@@ -13,13 +13,15 @@ func asSensitive(i *v1alpha1.Impact, rareDelayIsHarmless bool) *v1alpha1.Impact 
 	threshold := ThresholdOf(i)
 	minSeconds := delay.ContinuingFactor * threshold.Seconds() // Alerts and users' own findings have no verdict.
 	toleratesQueue := !IsSaturated(i) && threshold.Excuses(i.QueueSeconds)
+	delaysRareRequests := i.RareRequestDelaySeconds > minSeconds && !rareDelayIsHarmless
+	queuesLonger := !delaysRareRequests || IsSaturated(i) || i.QueueSeconds > i.RareRequestDelaySeconds
 
 	switch {
-	case i.Type == v1alpha1.ImpactQueuedWork && !toleratesQueue:
+	case i.Type == v1alpha1.ImpactQueuedWork && !toleratesQueue && queuesLonger:
 		queued := *i
 		queued.LatencySensitive = true
 		return &queued
-	case i.RareRequestDelaySeconds > minSeconds && !rareDelayIsHarmless:
+	case delaysRareRequests:
 		return WithThreshold(ofAwaitedRequests(i.RareRequestDelaySeconds), i.MaxDelaySeconds)
 	}
 	return i

@@ -8,6 +8,13 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 )
 
+func TestAnAwaitedDelayIsTheLongerOne(t *testing.T) {
+	queued := WithRareRequests(&v1alpha1.Impact{Type: v1alpha1.ImpactQueuedWork, QueueSeconds: 0.3}, new(1.1))
+
+	assert.Equal(t, "rare requests +1.1s", Cell(asSensitive(queued, false)))
+	assert.Equal(t, "latency ~300ms", Cell(asSensitive(queued, true)))
+}
+
 func TestTheAnnotationTurnsWaitingIntoHarm(t *testing.T) {
 	type evidence = v1alpha1.Evidence
 	queued := func(seconds float64) *v1alpha1.Impact {
@@ -38,7 +45,11 @@ func TestTheAnnotationTurnsWaitingIntoHarm(t *testing.T) {
 
 			pod.Spec.Evidence.LatencySensitive = true
 			annotated := OfPod(&pod)
-			assert.Equal(t, c.cell, Cell(annotated))
+			if queue := c.evidence.QueueSeconds; queue != nil && c.harm != nil {
+				assert.Equal(t, "latency ~"+formatCompact(*queue), Cell(annotated))
+			} else {
+				assert.Equal(t, c.cell, Cell(annotated))
+			}
 			assert.Equal(t, plain, WithoutSensitivity(annotated))
 
 			if c.harm == nil {

@@ -36,8 +36,8 @@ func Column(i *v1alpha1.Impact) string {
 
 	short := *i
 	if i.Type == v1alpha1.ImpactDelayedRequests {
-		short.QueueSeconds = 0
 		short.DroppedDatagramsPerSecond = 0
+		short.QueueSeconds = queueSeconds(i)
 		short.Saturated = false
 	}
 	if i.Type == v1alpha1.ImpactQueuedWork { // The queue is the reason for the row.
@@ -66,8 +66,14 @@ func formatSize(i *v1alpha1.Impact) string {
 	case v1alpha1.ImpactDroppedConnections:
 		return fmt.Sprintf("%.0f%% not accepted", i.Percentage)
 	case v1alpha1.ImpactStalled:
+		if isStarvedServer(i) {
+			return "CPU wait " + DelayOf(i).Cell()
+		}
 		return fmt.Sprintf("stalled %.0f%%", i.Percentage)
 	case v1alpha1.ImpactQueuedWork:
+		if DelayOf(i).Basis == Estimated {
+			return formatDelay(i)
+		}
 		return formatQueue(i)
 	case v1alpha1.ImpactSlowerStart:
 		return "slower start"
@@ -78,7 +84,7 @@ func formatSize(i *v1alpha1.Impact) string {
 			return formatRareDelay(i.RareRequestDelaySeconds)
 		}
 		if IsTolerated(i) && i.LowerBound { // The real delay may be above the threshold.
-			return "latency >" + formatCompact(i.DelaySeconds) + ", harm unknown"
+			return "latency >" + formatCompact(i.DelaySeconds) + ", harm unknown" // "or more" would not fit into the column.
 		}
 		if IsTolerated(i) {
 			return formatDelay(i) + ", tolerated"
@@ -104,26 +110,16 @@ func formatQueue(i *v1alpha1.Impact) string {
 	return queue
 }
 
-// formatDelay leads with the measured delay. The queue time only follows it, because that estimate can be background
-// work, but it is also the only sign of a wait in a client's connection pool.
 func formatDelay(i *v1alpha1.Impact) string {
-	var beside string
-	switch {
-	case i.DroppedDatagramsPerSecond > 0:
-		beside = fmt.Sprintf(", drops %.0f/s", i.DroppedDatagramsPerSecond)
-	case queueSeconds(i) > 0:
-		beside = ", " + delay.QueueCell(i.QueueSeconds)
+	text := "latency " + DelayOf(i).Cell()
+	if IsAwaitedRareDelay(i) {
+		text = formatRareDelay(i.DelaySeconds)
 	}
 
-	switch {
-	case IsAwaitedRareDelay(i):
-		return formatRareDelay(i.DelaySeconds) + beside
-	case !i.LowerBound:
-		return "latency " + formatAdded(i.DelaySeconds) + beside
-	case beside == "":
-		return "latency " + formatAdded(i.DelaySeconds) + " or more"
+	if i.DroppedDatagramsPerSecond > 0 {
+		text += fmt.Sprintf(", drops %.0f/s", i.DroppedDatagramsPerSecond)
 	}
-	return "latency >" + formatCompact(i.DelaySeconds) + beside // "or more" would not fit into the column.
+	return text
 }
 
 func formatRareDelay(seconds float64) string { return "rare requests " + formatAdded(seconds) }
@@ -136,15 +132,15 @@ func formatCompact(seconds float64) string {
 
 // HasDelay reports whether an impact states a delay or a queue, harmful or not. i may be nil.
 func HasDelay(i *v1alpha1.Impact) bool {
-	return i != nil && (i.DelaySeconds >= delay.MinStatedSeconds || HasRareRequests(i) || hasQueue(i))
+	return i != nil && (DelayOf(i).Seconds >= delay.MinStatedSeconds || HasRareRequests(i) || hasQueue(i))
 }
 
 // Describe returns an impact as a sentence without the final period. It returns "" for nil, and for the
 // impacts that only repeat the description of their problem.
 func Describe(i *v1alpha1.Impact) string {
 	text := describeWithTime(i)
-	if text != "" && i.DelayedPercentage >= 1 {
-		text += fmt.Sprintf(". %.0f%% of the requests lost more than %s", i.DelayedPercentage, FormatSeconds(delay.HarmfulSeconds))
+	if text != "" {
+		text += describeOtherRequests(i)
 	}
 	if TypeOf(i) == v1alpha1.ImpactDelayedRequests && i.DroppedDatagramsPerSecond > 0 {
 		text += ". " + describeDrops(i)
@@ -161,6 +157,36 @@ func Describe(i *v1alpha1.Impact) string {
 	return text
 }
 
+// describeOtherRequests returns the sentences about more than the slowest requests, each after a period, or "".
+func describeOtherRequests(i *v1alpha1.Impact) (text string) {
+	if DelayOf(i).Seconds < delay.MinStatedSeconds {
+		return ""
+	}
+
+	if i.DelayedPercentage >= 1 {
+		text += fmt.Sprintf(". %.0f%% of the requests lost more than %s", i.DelayedPercentage, FormatSeconds(delay.HarmfulSeconds))
+	}
+	if i.MeanDelaySeconds >= delay.MinStatedSeconds {
+		text += ". The delayed requests lost " + FormatSeconds(i.MeanDelaySeconds) + " on average"
+	}
+	if i.ShareUnknown != "" {
+		text += ". The share of delayed requests is unknown, because " + explainUnknownShare(i.ShareUnknown)
+	}
+	return text
+}
+
+func explainUnknownShare(reason v1alpha1.ShareUnknownReason) string {
+	switch reason {
+	case v1alpha1.ShareMultiplexed:
+		return "requests overlap on their connections, as with gRPC, HTTP/2 and DNS"
+	case v1alpha1.ShareHeld:
+		return "many responses take so long that they look like long polls"
+	case v1alpha1.ShareStreamed:
+		return "a request counts only until its response begins"
+	}
+	return "too many requests were not measured"
+}
+
 func describeWithTime(i *v1alpha1.Impact) string {
 	when := ""
 	if IsPast(i) {
@@ -168,6 +194,8 @@ func describeWithTime(i *v1alpha1.Impact) string {
 	}
 
 	switch text := describeSize(i); {
+	case DelayOf(i).Basis == Estimated:
+		return describeEstimate(i, when)
 	case TypeOf(i) == v1alpha1.ImpactQueuedWork && i.DelaySeconds > 0:
 		return describeDelay(i) + ". " + delay.DescribeQueue(queueOf(i), when)
 	case TypeOf(i) == v1alpha1.ImpactQueuedWork && i.RareRequestDelaySeconds >= delay.MinStatedSeconds:
@@ -181,6 +209,21 @@ func describeWithTime(i *v1alpha1.Impact) string {
 	default:
 		return text + when
 	}
+}
+
+// describeEstimate leads with the queue time. A measured delay follows, because the estimate can be background work.
+func describeEstimate(i *v1alpha1.Impact, when string) string {
+	subject := "requests"
+	if i.Type == v1alpha1.ImpactQueuedWork {
+		subject = "work"
+	}
+	text := limitDelays(i) + " the slowest 1% of " + subject + " by " + DelayOf(i).String() + when +
+		". That is an estimate of the queue time" + delay.QueueCaveat
+
+	if i.DelaySeconds >= delay.MinStatedSeconds && !i.LowerBound {
+		text += ". Inside the server, they lost " + FormatSeconds(i.DelaySeconds) + ". " + delay.PoolCaveat
+	}
+	return text
 }
 
 func hasQueue(i *v1alpha1.Impact) bool { return IsSaturated(i) || queueSeconds(i) > 0 }
@@ -205,6 +248,8 @@ func describeSize(i *v1alpha1.Impact) string {
 		return describeDelay(i)
 	case v1alpha1.ImpactDroppedDatagrams:
 		return describeDrops(i)
+	case v1alpha1.ImpactStalled:
+		return describeWait(i)
 	case v1alpha1.ImpactSlowerStart:
 		return "The CPU limit slows down only the container's start"
 	case v1alpha1.ImpactSlowerBatch:
@@ -216,8 +261,21 @@ func describeSize(i *v1alpha1.Impact) string {
 	}
 }
 
+// describeWait returns "" unless a server's requests wait for a CPU.
+func describeWait(i *v1alpha1.Impact) string {
+	switch {
+	case i.WaitSeconds == 0:
+		return ""
+	case IsPast(i):
+		return "The slowest 1% of requests waited " + DelayOf(i).String() + " for a CPU"
+	}
+	return "The slowest 1% of requests wait " + DelayOf(i).String() + " for a CPU"
+}
+
 func describeWithoutHarm(i *v1alpha1.Impact) string {
 	switch {
+	case i.WaitSeconds >= delay.MinStatedSeconds:
+		return describeWait(i) + ", which is too little or too brief for an alert"
 	case HasRareRequests(i):
 		return describeRareDelay(i, i.RareRequestDelaySeconds) + ". They may be probes or scrapes"
 	case IsTolerated(i) && i.LowerBound:

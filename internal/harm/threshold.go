@@ -35,7 +35,7 @@ func IsTolerated(i *v1alpha1.Impact) bool {
 // UnderThreshold returns what a stored impact means under the current threshold, which is 0 if it is unknown. i may be nil.
 func UnderThreshold(i *v1alpha1.Impact, seconds float64) *v1alpha1.Impact {
 	isHarmfulDelay := TypeOf(i) == v1alpha1.ImpactDelayedRequests || (IsSensitive(i) && !IsSaturated(i))
-	if !isHarmfulDelay || seconds <= ThresholdOf(i).Seconds() || seconds < max(leadingValue(i), queueSeconds(i)) {
+	if !isHarmfulDelay || seconds <= ThresholdOf(i).Seconds() || seconds < DelayOf(i).Seconds {
 		return i
 	}
 	if IsSensitive(i) {
@@ -66,9 +66,9 @@ func DescribeThreshold(i *v1alpha1.Impact, isSensitive bool) string {
 	}
 
 	switch {
-	case IsSaturated(i) && i.DelaySeconds == 0, i.DelaySeconds == 0 && !isSensitive:
+	case DelayOf(i).Seconds == 0 && (IsSaturated(i) || !isSensitive):
 		return ""
-	case i.LowerBound && !ThresholdOf(i).IsRaised():
+	case DelayOf(i).Basis == LowerBound && !ThresholdOf(i).IsRaised():
 		t := ThresholdOf(i)
 		return "The threshold is " + FormatSeconds(t.Seconds()) + ", or " + FormatSeconds(t.BoundSeconds()) + " for a lower bound"
 	}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"net"
 	"regexp"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
 
@@ -14,8 +15,8 @@ import (
 // This file describes the cgroups outside of pods, such as systemd units and containers. The rules and
 // the operator both use it, so that an alert and its finding give the same command.
 
-// ServiceKind is the label workload_kind of a cgroup on a machine without Kubernetes. Its label workload is the
-// cgroup's path, and its label namespace is the machine.
+// ServiceKind is the label workload_kind of a cgroup outside of pods. Its label workload is the cgroup's path, and its label
+// namespace is the machine or the node.
 const ServiceKind = "Cgroup"
 
 const (
@@ -54,6 +55,12 @@ var (
 	podmanPath = regexp.MustCompile(PodmanPattern)
 	unitPath   = regexp.MustCompile(UnitPattern)
 )
+
+// IsSystemService reports whether a cgroup is a service of systemd, which is expected to keep running. Sessions, a user's
+// manager and containers may be batch work.
+func IsSystemService(cgroup string) bool {
+	return strings.HasSuffix(cgroup, ".service") && !strings.Contains(cgroup, "/user@")
+}
 
 // HighestLimit returns the highest limit in cores that a cgroup is sure to accept, or +Inf. Docker rejects a limit
 // above the machine's CPUs. Pass 0 if their number is unknown.

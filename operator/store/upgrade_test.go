@@ -68,7 +68,7 @@ func TestObjectsOf058492eeOpenWhole(t *testing.T) {
 		"java":              {"latency +387ms", "48m", "18%", "150m", "1100m"},
 		"mariadb":           {"latency +54ms (past)", "11m", "1.2%", "100m", "200m"},
 		"lossy-syslog":      {"drops 134 datagrams/s", "2m", "47%", "20m", "150m"},
-		"redis":             {"latency >69ms, queued ~2s", "8m", "12%", "100m", "1000m"},
+		"redis":             {"latency ~2.2s", "8m", "12%", "100m", "1000m"},
 		"sensitive-webhook": {"rare requests +981ms", "12m", "89%", "100m", "1000m"},
 		"slow-route":        {"latency +619ms or more", "40m", "28%", "100m", "600m"},
 	}

@@ -42,8 +42,8 @@ func TestRecordedWorkloadsWithThresholds(t *testing.T) {
 func TestAThresholdDoesNotExcuseALowerBound(t *testing.T) {
 	t.Parallel()
 	checkThresholds(t, "unseen", []thresholdCase{
-		{"slow", "influxdb", "100ms", true, `^latency >\d\dms, queued ~`},
-		{"slow", "grpc", "200ms", true, `^latency >\d\dms, queued ~`},
+		{"slow", "influxdb", "100ms", true, `^latency ~\d{3}ms$`},
+		{"slow", "grpc", "200ms", true, `^latency ~\d{3}ms$`},
 		{"slow", "starman", "5s", false, `^latency \+\d{3}ms, tolerated$`},
 	})
 }

@@ -209,7 +209,7 @@ func parseLowerBound(t T, cell string) (seconds float64, isBound bool) {
 func TestLowerBoundsAreReadable(t *testing.T) {
 	for _, listed := range []v1alpha1.Impact{
 		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 1.5, LowerBound: true},
-		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08, LowerBound: true, QueueSeconds: 4},
+		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08, LowerBound: true, Saturated: true},
 		{Type: v1alpha1.ImpactDelayedRequests, DelaySeconds: 0.08},
 	} {
 		cell := harm.Cell(&listed)

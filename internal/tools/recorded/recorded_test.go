@@ -18,8 +18,11 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// maxDelayError is the factor by which a time may differ from the client's gain.
-const maxDelayError = 1.5
+// These are the factors by which a measured delay and any other time may differ from the client's gain.
+const (
+	maxDelayError    = 1.5
+	maxEstimateError = 2.0
+)
 
 var update = flag.Bool("update", false, "write the tables of ANSWERS.md, except for Prometheus's columns, and the README's picture")
 
@@ -137,7 +140,12 @@ func (a *answer) describeMisfits() string {
 		isFound = isAboveInfo
 	}
 
-	stated := statedSeconds(found)
+	stated := statedSeconds(&found)
+	basis := harm.DelayOf(&found).Basis
+	maxError := maxDelayError
+	if basis != harm.Measured || found.Type == v1alpha1.ImpactQueuedWork {
+		maxError = maxEstimateError
+	}
 	hasBothDelays := stated > 0 && a.GainSeconds > 0
 
 	var misfits []string
@@ -147,8 +155,8 @@ func (a *answer) describeMisfits() string {
 	}{
 		{"harm missed", !isHealthy && !isFound},
 		{"false harm", isHealthy && a.harmedSamples > 0},
-		{"delay too long", hasBothDelays && stated > maxDelayError*a.GainSeconds},
-		{"delay too short", hasBothDelays && !found.LowerBound && maxDelayError*stated < a.GainSeconds},
+		{"delay too long", hasBothDelays && stated > maxError*a.GainSeconds},
+		{"delay too short", hasBothDelays && basis != harm.LowerBound && maxError*stated < a.GainSeconds},
 		{"limit too high", a.IsTooHigh(a.limitCores())},
 	} {
 		if m.applies {
@@ -159,9 +167,9 @@ func (a *answer) describeMisfits() string {
 }
 
 // statedSeconds returns the time that is the reason for a row, or 0.
-func statedSeconds(harm v1alpha1.Impact) float64 {
-	if harm.Type == v1alpha1.ImpactQueuedWork {
-		return float64(harm.QueueSeconds)
+func statedSeconds(i *v1alpha1.Impact) float64 {
+	if i.Type == v1alpha1.ImpactQueuedWork {
+		return i.QueueSeconds
 	}
-	return cmp.Or(float64(harm.DelaySeconds), float64(harm.RareRequestDelaySeconds))
+	return cmp.Or(harm.DelayOf(i).Seconds, i.RareRequestDelaySeconds)
 }

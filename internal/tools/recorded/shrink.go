@@ -55,9 +55,11 @@ func (c *Cgroup) dropDetails() {
 	for i := range c.Threads { // The replay uses the time of the sample.
 		c.Threads[i].Value.At = 0
 	}
+
+	const fastBuckets = (-7 - bpf.RequestMinExp) << bpf.RequestSchema // Below 8 ms, no wait is harm.
 	for _, requests := range []Table[bpf.Requests]{c.Requests, c.NonTCPRequests} {
 		for i := range requests {
-			for bucket := range requests[i].Value.Buckets {
+			for bucket := range fastBuckets {
 				requests[i].Value.Buckets[bucket].Waited = 0
 			}
 		}

@@ -1107,7 +1107,13 @@ spec:
                     type: boolean
                   maxDelaySeconds:
                     description: MaxDelaySeconds is the threshold by which the exporter
-                      judged the delay or the queue time.
+                      judged the delay, the queue time or the wait.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  meanDelaySeconds:
+                    description: MeanDelaySeconds is the mean time that the delayed
+                      requests of one minute lost to the CPU limit.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1134,6 +1140,11 @@ spec:
                     description: Saturated is true if the container keeps using its
                       whole CPU quota, so that a backlog may grow.
                     type: boolean
+                  shareUnknown:
+                    description: 'ShareUnknown says why delayedPercentage is unknown:
+                      Multiplexed, Held, Streamed or Incomplete.'
+                    maxLength: 63
+                    type: string
                   sourceSilent:
                     description: |-
                       SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -1146,6 +1157,12 @@ spec:
                       harmless, because not every delay can be measured.
                     maxLength: 63
                     type: string
+                  waitSeconds:
+                    description: WaitSeconds is how long the slowest 1% of requests
+                      waited for a busy CPU.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                 required:
                 - type
                 type: object
@@ -1389,7 +1406,13 @@ spec:
                     type: boolean
                   maxDelaySeconds:
                     description: MaxDelaySeconds is the threshold by which the exporter
-                      judged the delay or the queue time.
+                      judged the delay, the queue time or the wait.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  meanDelaySeconds:
+                    description: MeanDelaySeconds is the mean time that the delayed
+                      requests of one minute lost to the CPU limit.
                     maximum: 604800
                     minimum: 0
                     type: number
@@ -1416,6 +1439,11 @@ spec:
                     description: Saturated is true if the container keeps using its
                       whole CPU quota, so that a backlog may grow.
                     type: boolean
+                  shareUnknown:
+                    description: 'ShareUnknown says why delayedPercentage is unknown:
+                      Multiplexed, Held, Streamed or Incomplete.'
+                    maxLength: 63
+                    type: string
                   sourceSilent:
                     description: |-
                       SourceSilent is true if the reports of this impact stopped at lastSeen. It is then unknown whether the impact
@@ -1428,6 +1456,12 @@ spec:
                       harmless, because not every delay can be measured.
                     maxLength: 63
                     type: string
+                  waitSeconds:
+                    description: WaitSeconds is how long the slowest 1% of requests
+                      waited for a busy CPU.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
                 required:
                 - type
                 type: object
