@@ -1,12 +1,13 @@
 # The exporter decides who is harmed. kernel_gossip_harm is the harm as a multiple of its threshold, and exists only while
 # that harm occurred in the last minute. These rules wait until the harm is worth a notification, which is the case
 #
-#   - after 4 minutes at 4 times the threshold (severe),
+#   - after 4 minutes at 4 times the threshold within half an hour (severe),
 #   - after some minutes within an hour (lasting), or
 #   - at once after a restart, an OOM kill or host tampering (event).
 #
-# An alert ends 12 minutes after the last such minute. It identifies only the workload, so that replicas, containers and
-# rollouts add no alerts. The matcher exported_pod="" omits the series of a scrape job without honor_labels.
+# An alert ends 12 minutes after the last such minute, or 30 minutes after the last of some rare stalls. It identifies only the
+# workload, so that replicas, containers and rollouts add no alerts.
+# The matcher exported_pod="" omits the series of a scrape job without honor_labels.
 groups:
 - name: kernel-gossip-waits
   interval: 1m
@@ -31,46 +32,53 @@ groups:
 - name: kernel-gossip-harm
   interval: 1m # The rules count samples as minutes.
   rules:
-  # The harm that counts toward an alert, as a multiple of its threshold. All replicas have the same CPU limit, so their
-  # minutes add up, without the outliers that workload:kernel_gossip_harm:max omits. Other harm keeps the label pod, so that
-  # brief problems on different nodes do not add up.
-  - record: workload:kernel_gossip_counted_harm:max
+  # 1 in a minute of severe harm, and 0 in a minute of other harm that counts toward an alert. All replicas have the same CPU
+  # limit, so their minutes add up, without the outliers that workload:kernel_gossip_harm:max omits. Other harm keeps the
+  # label pod, so that brief problems on different nodes do not add up.
+  - record: workload:kernel_gossip_harm_is_severe:bool
     expr: |
       max by (cluster, namespace, workload, workload_kind, team, container, kind) (
         kernel_gossip_harm{kind=~"delay|datagrams",exported_pod=""} and last_over_time(kernel_gossip_harm[90s])
           unless (kernel_gossip_harm_outlier and on (cluster, namespace, workload, workload_kind, container)
             sum by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm{kind="delay"}[5m]))
               < count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info))
-      )
+      ) >= bool 4
         or
       max by (cluster, namespace, workload, workload_kind, team, container, kind, pod) (
         kernel_gossip_harm{kind!~"delay|datagrams",exported_pod=""} and last_over_time(kernel_gossip_harm[90s])
-      )
+      ) >= bool 4
 
-  # 1 in each minute in which harm is worth a notification, by kind and reason. The quantile means "in 4 of 5 minutes".
+  # 1 in each minute in which harm is worth a notification, by kind and reason.
   - record: workload:kernel_gossip_harm_due:bool
     expr: |
       group by (cluster, namespace, workload, workload_kind, team, kind) (
-        workload:kernel_gossip_counted_harm:max
-          and count_over_time(workload:kernel_gossip_counted_harm:max[4m30s]) >= 4
-          and quantile_over_time(0.25, workload:kernel_gossip_counted_harm:max[4m30s]) >= 4
+        workload:kernel_gossip_harm_is_severe:bool == 1 and sum_over_time(workload:kernel_gossip_harm_is_severe:bool[30m30s]) >= 4
       )
     labels: {reason: severe}
+  # Severe minutes that are far apart stay due for longer, so that their alert does not end between them.
+  - record: workload:kernel_gossip_harm_due:bool
+    expr: |
+      group by (cluster, namespace, workload, workload_kind, team, kind) (last_over_time((
+        workload:kernel_gossip_harm_is_severe:bool == 1
+          and sum_over_time(workload:kernel_gossip_harm_is_severe:bool[30m30s]) >= 4
+          and count_over_time(workload:kernel_gossip_harm_is_severe:bool[12m30s]) < 4
+      )[18m30s:1m]))
+    labels: {reason: recurring}
   # A new pod continues the harm of an earlier pod. Four minutes must be recent, so that a spike after an incident does not notify again.
   - record: workload:kernel_gossip_harm_due:bool
     expr: |
       group by (cluster, namespace, workload, workload_kind, team, kind) (
-        workload:kernel_gossip_counted_harm:max
+        workload:kernel_gossip_harm_is_severe:bool
           and on (cluster, namespace, workload, workload_kind, container, kind)
-        sum by (cluster, namespace, workload, workload_kind, container, kind, pod) (count_over_time(workload:kernel_gossip_counted_harm:max[1h]))
+        sum by (cluster, namespace, workload, workload_kind, container, kind, pod) (count_over_time(workload:kernel_gossip_harm_is_severe:bool[1h]))
           >= on (kind) group_left () max by (kind) (alert:kernel_gossip_wait_minutes:info)
           and on (cluster, namespace, workload, workload_kind, container, kind)
-        count_over_time(workload:kernel_gossip_counted_harm:max[15m])
+        count_over_time(workload:kernel_gossip_harm_is_severe:bool[15m])
           >= on (kind) group_left () max by (kind) (clamp_max(alert:kernel_gossip_wait_minutes:info, 4))
       )
     labels: {reason: lasting}
   - record: workload:kernel_gossip_harm_due:bool
-    expr: group by (cluster, namespace, workload, workload_kind, team, kind) (workload:kernel_gossip_counted_harm:max{kind=~"restart|oom_kill|host_tampering"})
+    expr: group by (cluster, namespace, workload, workload_kind, team, kind) (workload:kernel_gossip_harm_is_severe:bool{kind=~"restart|oom_kill|host_tampering"})
     labels: {reason: event}
 
   # The recommended limit in cores, while the current limit does harm or costs time. A CronJob keeps the value for an
@@ -85,25 +93,26 @@ groups:
           min by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_cpu_limit_cores:min4m{workload_kind="CronJob"}[1h]))
       )
 
-  # A value that an alert's description states. The label text is a format for the container's name and the value. A command comes last.
+  # A value that an alert's description states. The label text is a format for the container's name, the value and the machine.
+  # A command comes last.
   # These sentences precede the alerts, so that a text is complete at once.
   - record: workload:kernel_gossip_sentence:max
-    expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="restart"}[15m]))
+    expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm_is_severe:bool{kind="restart"}[15m]))
     labels: {about: limit, order: "1", text: "The CPU limit caused a restart of %[1]s after a failed probe."}
   - record: workload:kernel_gossip_sentence:max
     expr: 1000 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max)
     labels: {about: limit, order: "6", text: "Set a CPU limit of about %.0[2]fm for %[1]s."}
   - record: workload:kernel_gossip_sentence:max
     expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/([^/]+[.]slice/)*\w[\w.@-]*[.](service|slice)`})
-    labels: {about: limit, command: "true", text: "On its machine, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%"}
+    labels: {about: limit, command: "true", text: "On %[3]s, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%"}
   - record: workload:kernel_gossip_sentence:max
     expr: max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/(docker/|system.slice/docker-)[0-9a-f]{64}([.]scope)?`})
-    labels: {about: limit, command: "true", text: "On its machine, run: docker update --cpus=%.2[2]f %[1]s"}
+    labels: {about: limit, command: "true", text: "On %[3]s, run: docker update --cpus=%.2[2]f %[1]s"}
   - record: workload:kernel_gossip_sentence:max
-    expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="oom_kill"}[15m]))
+    expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm_is_severe:bool{kind="oom_kill"}[15m]))
     labels: {about: other, order: "2", text: "The OOM killer killed a process of %[1]s. Check its memory limit, or look for a leak."}
   - record: workload:kernel_gossip_sentence:max
-    expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="host_tampering"}[15m]))
+    expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm_is_severe:bool{kind="host_tampering"}[15m]))
     labels: {about: other, order: "1", text: "A process of %[1]s tried an action that can take over the host. If that is unexpected, isolate it."}
 
   # keep_firing_for would freeze the text, which must stop asking for a higher limit after a fix.
@@ -117,10 +126,11 @@ groups:
       # The pattern shortens the path of a cgroup.
       summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} was harmed by its CPU limit.'
       # Labels can contain any text, so the command appears only with names that are safe in a shell.
+      # To rename the label cluster, the chart and the guide look for ".Labels." before it.
       description: &limit >-
         {{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about='limit',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-        .cluster .namespace .workload .workload_kind | query | sortByLabel "order" | sortByLabel "container" | sortByLabel "command" -}}
-        {{ printf .Labels.text (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "") .Value }} {{ end -}}
+        $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel "order" | sortByLabel "container" | sortByLabel "command" -}}
+        {{ printf .Labels.text (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "") .Value .Labels.namespace }} {{ end -}}
         {{ $w := printf "%s/%s -n %s" (toLower .workload_kind) .workload .namespace -}}
         {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}{{ end }}
 
@@ -132,11 +142,12 @@ groups:
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
       summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} waited for a CPU.'
       description: &other >-
-        {{ range printf "workload:kernel_gossip_sentence:max{about='other',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-        .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind | query | sortByLabel "order" | sortByLabel "container" -}}
+        {{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about='other',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+        $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel "order" | sortByLabel "container" -}}
         {{ printf .Labels.text (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "") .Value }} {{ end -}}
-        {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind) .Labels.workload .Labels.namespace -}}
-        {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}
+        {{ $w := printf "%s/%s -n %s" (toLower .workload_kind) .workload .namespace -}}
+        {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}
+        {{- else if eq .workload_kind "Cgroup" }}The machine is {{ .namespace }}.{{ end }}{{ end }}
 
   - alert: KernelGossipDroppingConnections
     expr: group by (cluster, namespace, workload, workload_kind, team) (last_over_time(workload:kernel_gossip_harm_due:bool{kind="connections"}[12m]))
@@ -166,20 +177,48 @@ groups:
       summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} tried to load a kernel module or to register a helper program on the host.'
       description: *other
 
-# The sizes of harm that takes minutes to notify.
+# The sizes of harm that takes minutes to notify. The ranges outlast the alert about recurring stalls.
 - name: kernel-gossip-sentences
   interval: 1m
   rules:
+  # The harmful delay in seconds, unless it is below its threshold. A lower bound can be, and so can a delay that is ending.
+  - record: workload:kernel_gossip_delay_above_threshold_seconds:max5m
+    expr: |
+      workload:kernel_gossip_harmful_delay_seconds:max5m
+        unless on (cluster, namespace, workload, workload_kind, container)
+      workload:kernel_gossip_harmful_delay_seconds:max5m
+        < on (cluster, namespace, workload, workload_kind, container) group_left ()
+      max by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds)
+  # The delay in seconds that an alert states. As in the plugin's list, that is the current delay, or else the recent peak.
+  - record: workload:kernel_gossip_stated_delay_seconds:max35m
+    expr: |
+      topk by (cluster, namespace, workload, workload_kind, container) (1,
+        workload:kernel_gossip_delay_above_threshold_seconds:max5m
+          or on (cluster, namespace, workload, workload_kind, container)
+        max_over_time(workload:kernel_gossip_delay_above_threshold_seconds:max5m[35m])
+      )
   - record: workload:kernel_gossip_sentence:max
-    expr: 1000 * max by (cluster, namespace, workload, workload_kind, container) (quantile_over_time(0.5, workload:kernel_gossip_harmful_delay_seconds:max5m[15m]))
+    expr: 1000 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_stated_delay_seconds:max35m{evidence="requests_delayed"})
+    labels: {about: limit, order: "2", text: "Throttling delayed the slowest requests of %[1]s by %.0[2]fms."}
+  - record: workload:kernel_gossip_sentence:max
+    expr: 1000 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_stated_delay_seconds:max35m{evidence="work_queued"})
+    labels: {about: limit, order: "2", text: "Throttling delayed the slowest requests of %[1]s by about %.0[2]fms."}
+  - record: workload:kernel_gossip_sentence:max
+    expr: 1000 * max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_stated_delay_seconds:max35m{evidence="work_delayed"})
     labels: {about: limit, order: "2", text: "Throttling delayed the slowest requests of %[1]s by %.0[2]fms or more."}
   - record: workload:kernel_gossip_sentence:max
     expr: |
-      max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{kind="delay"}[15m]))
-        unless on (cluster, namespace, workload, workload_kind, container) last_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m[17m])
+      max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{kind="delay"}[33m]))
+        unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_stated_delay_seconds:max35m
     labels: {about: limit, order: "2", text: "Throttling made the work of %[1]s queue up."}
   - record: workload:kernel_gossip_sentence:max
-    expr: max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_cpu_throttle_dropped_datagrams_per_second[15m]) > 0)
+    expr: |
+      max by (cluster, namespace, workload, workload_kind, container) (
+        last_over_time(kernel_gossip_harm{kind="delay"}[15m]) and on (cluster, namespace, pod, container) max_over_time(kernel_gossip_cpu_saturated[15m]) == 1
+      )
+    labels: {about: limit, order: "2a", text: "The CPU limit of %[1]s was saturated, so a backlog may have grown."}
+  - record: workload:kernel_gossip_sentence:max
+    expr: max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_cpu_throttle_dropped_datagrams_per_second[33m]) > 0)
     labels: {about: limit, order: "3", text: "Throttling made %[1]s lose up to %.0[2]f incoming datagrams per second."}
   # The next two values belong to the most throttled replica whose reported usage looks healthy.
   - record: workload:kernel_gossip_sentence:max
@@ -195,13 +234,19 @@ groups:
         and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_cpu_limit_to_raise_cores:max
     labels: {about: limit, order: "5", text: "but the kernel throttled %.0[2]f%% of the periods."}
   - record: workload:kernel_gossip_sentence:max
-    expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm_ratio{kind="memory_stall"}[15m]))
+    expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm_ratio{kind="memory_stall"}[33m]))
     labels: {about: other, order: "3", text: "A lack of memory stalled %[1]s for up to %.0[2]f%% of the time."}
   - record: workload:kernel_gossip_sentence:max
-    expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm_ratio{kind="cpu_wait"}[15m]))
+    expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm_ratio{kind="cpu_wait"}[33m]))
     labels: {about: other, order: "4", text: "Competition for CPUs, not a CPU limit, made %[1]s wait for up to %.0[2]f%% of the time in which it had work."}
   - record: workload:kernel_gossip_sentence:max
-    expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm_ratio{kind="connections"}[15m]))
+    expr: |
+      1000 * max by (cluster, namespace, workload, workload_kind, container) (
+        kernel_gossip_harm_wait_seconds or on (cluster, namespace, workload, workload_kind, container) max_over_time(kernel_gossip_harm_wait_seconds[33m])
+      )
+    labels: {about: other, order: "4a", text: "The slowest requests of %[1]s waited %.0[2]fms for a CPU."}
+  - record: workload:kernel_gossip_sentence:max
+    expr: 100 * max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm_ratio{kind="connections"}[33m]))
     labels: {about: other, order: "5", text: "Up to %.0[2]f%% of the connections to %[1]s were dropped, because it accepted them too slowly."}
 
 # Throttling without harm. The annotations of hundreds of these alerts are costly, and must not delay the warnings.
@@ -315,10 +360,21 @@ groups:
       summary: 'Some measurements of kernel-gossip are missing: {{ .Labels.reason }}.'
       description: The problem has lasted for 30m. Your services are not affected. The runbook has the steps for each reason.
 
-  # Most exporters of a cluster are down, or it has lost all of them within the last day, or there is none at all.
+  # The share of a cluster's exporters that are not scraped. A target also vanishes if its node is removed on purpose, so
+  # only the DaemonSet's size in kube-state-metrics shows that an exporter without a target is missing.
+  - record: cluster:kernel_gossip_missing_exporters:ratio
+    expr: |
+      1 - count by (cluster) (kernel_gossip_exporter_build_info) / max by (cluster) (
+        count by (cluster) (kernel_gossip_exporter_build_info or on (cluster, instance) instance:kernel_gossip_degraded:bool{reason="ExporterDown"})
+          or kube_daemonset_status_desired_number_scheduled{daemonset="kernel-gossip-exporter"}
+      )
+
+  # Most exporters of a cluster are missing, or it has lost all of them within the last day, or there is none at all. A quarter
+  # of them must be missing for five minutes longer.
   - alert: KernelGossipExporterAbsent
     expr: |
-      count by (cluster) (instance:kernel_gossip_degraded:bool{reason="ExporterDown"}) > count by (cluster) (kernel_gossip_exporter_build_info)
+      group by (cluster) (cluster:kernel_gossip_missing_exporters:ratio > 0.5)
+        or group by (cluster) (min_over_time(cluster:kernel_gossip_missing_exporters:ratio[5m30s]) >= 0.25)
         or (group by (cluster) (last_over_time(kernel_gossip_exporter_build_info[1d])) unless on (cluster) kernel_gossip_exporter_build_info)
         or on () absent(kernel_gossip_exporter_build_info)
     for: 10m
@@ -326,7 +382,7 @@ groups:
     annotations:
       dashboard_url: *self
       runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
-      summary: All or most kernel-gossip exporters{{ with .Labels.cluster }} of cluster {{ . }}{{ end }} are not scraped.
+      summary: At least a quarter of the kernel-gossip exporters{{ with .Labels.cluster }} of cluster {{ . }}{{ end }} are not scraped.
       description: No alert can report harm on their nodes. Check that the exporters run, and that Prometheus lists them as healthy targets.
 
   # A probe that the user has turned off has no series. Without the probe for requests, the other two decide.

@@ -14,9 +14,9 @@ groups:
               < count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info))
       )
   # The seconds that the CPU limit adds to the slowest 1% of the worst replica's requests, while that is harm.
-  # The value is measured (evidence="requests_delayed") or a lower bound (work_delayed).
+  # The value is measured (evidence="requests_delayed"), an estimated queue time (work_queued) or a lower bound (work_delayed).
   - record: workload:kernel_gossip_harmful_delay_seconds:max5m
     expr: |
       topk by (cluster, namespace, workload, workload_kind, container) (1, max by (cluster, namespace, workload, workload_kind, team, container, evidence) (
-        kernel_gossip_requests_harmful_delay_seconds > 0
+        kernel_gossip_requests_harmful_delay_seconds > 0 or label_replace(kernel_gossip_harm_queue_seconds, "evidence", "work_queued", "", "")
       )) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harm:max{kind="delay"}

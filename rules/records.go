@@ -22,6 +22,7 @@ The first part of a record's name is its level. The level determines the record'
 | container | cluster, namespace, pod, container, instance |
 | workload | cluster, namespace, workload, workload_kind, container |
 | node, instance | cluster, instance |
+| cluster | cluster |
 
 Some records have more labels, such as [team](teams.md).
 

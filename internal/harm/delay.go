@@ -68,3 +68,17 @@ func (d Delay) String() string {
 	}
 	return FormatSeconds(d.Seconds)
 }
+
+// Parts returns the two values of which an estimated delay is the longer, or "" for any other impact. i may be nil.
+func Parts(i *v1alpha1.Impact) string {
+	one := DelayOf(i)
+	if one.Basis != Estimated || i.DelaySeconds == 0 {
+		return ""
+	}
+
+	other := Delay{i.DelaySeconds, Measured}
+	if i.LowerBound {
+		other.Basis = LowerBound
+	}
+	return other.Cell() + ", queued " + one.Cell()
+}

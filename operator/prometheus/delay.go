@@ -9,7 +9,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
@@ -27,12 +26,15 @@ func delayOf(v *model.Sample, seconds float64, lastSeen time.Time) *v1alpha1.Imp
 		return nil
 	}
 
-	return &v1alpha1.Impact{
-		Type:         v1alpha1.ImpactDelayedRequests,
-		DelaySeconds: rounded,
-		LowerBound:   v.Metric["evidence"] == "work_delayed",
-		LastSeen:     new(metav1.NewTime(lastSeen.UTC())),
+	found := &v1alpha1.Impact{Type: v1alpha1.ImpactDelayedRequests, LastSeen: new(metav1.NewTime(lastSeen.UTC()))}
+	if v.Metric["evidence"] == "work_queued" {
+		found.QueueSeconds = rounded
+		return found
 	}
+
+	found.DelaySeconds = rounded
+	found.LowerBound = v.Metric["evidence"] == "work_delayed"
+	return found
 }
 
 // unfinishedDelay returns the query for a delay that Prometheus still records. If no event reports that delay, the
@@ -74,9 +76,6 @@ func (s selection) pastDelay() []query {
 	return []query{
 		s.queryPeak(s.recordedDelays(), func(m *measurements, v *model.Sample, seconds float64, at time.Time) {
 			m.PastImpact = harm.Worst(m.PastImpact, delayOf(v, seconds, at))
-		}),
-		s.queryPeak(s.workloadMetric("harm_queue_seconds"), func(m *measurements, _ *model.Sample, seconds float64, _ time.Time) {
-			m.PastImpact = harm.WithQueue(m.PastImpact, delay.Queue{Seconds: roundIfInRange(seconds, maxRequestSeconds)})
 		}),
 		{
 			about:    "past delay",

@@ -89,6 +89,11 @@ func (p Printer) listColumns(rows []*source.Workload, l List) []column {
 			column{"FINDING", func(w *source.Workload) string { return orDash(markIfUnverified(w, w.Finding)) }})
 	}
 
+	hasParts := func(w *source.Workload) bool { return harm.Parts(w.Impact) != "" }
+	if p.Format == Wide && slices.ContainsFunc(rows, hasParts) {
+		all = append(all, column{"DELAY PARTS", func(w *source.Workload) string { return orDash(harm.Parts(w.Impact)) }})
+	}
+
 	return p.fitColumns(all, rows, p.Width, "SINCE", "PODS", "FINDING", "USAGE", namespaceIfSelected(l.Where), "THROTTLED", "CONTAINER", "LIMIT")
 }
 

@@ -19,7 +19,7 @@ tests:
             exp_annotations:
               dashboard_url: /d/kernel-gossip-self?var-cluster=
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
-              summary: All or most kernel-gossip exporters are not scraped.
+              summary: At least a quarter of the kernel-gossip exporters are not scraped.
               description: 'No alert can report harm on their nodes. Check that the exporters run, and that Prometheus lists them as healthy targets.'
 
   - name: no exporter of a cluster measures delays
@@ -108,8 +108,8 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{instance="node-1"}', value: 1}
-      - expr: ALERTS{alertname="KernelGossipExporterAbsent"}
-        eval_time: 30m
+      - expr: ALERTS{alertname="KernelGossipExporterAbsent",alertstate="firing"}
+        eval_time: 19m
         exp_samples: []
 
   - name: probes
@@ -442,6 +442,7 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="KernelGossipDegraded",reason="ExporterDown"}', value: 1}
+          - {labels: '{alertname="KernelGossipExporterAbsent"}', value: 1}
 
   # The job also scrapes other programs, the kernel lacks a feature, and the kernel skips events.
   - name: nothing to fix in kernel-gossip
@@ -504,3 +505,45 @@ tests:
           - {labels: '{cluster="most"}', value: 1}
           - {labels: '{cluster="all"}', value: 1}
           - {labels: '{cluster="silent"}', value: 1}
+
+  # Each cluster has four exporters, or five. The problems begin in minute 5.
+  - name: a cluster loses a quarter of its exporters
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_exporter_build_info{cluster="down",job="exporter",instance="n0"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="down",job="exporter",instance="n1"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="down",job="exporter",instance="n2"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="down",job="exporter",instance="n3"}', values: 1x4 stale}
+      - {series: 'up{cluster="down",job="exporter",instance="n3"}', values: 1x4 0x25}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="a-fifth",job="exporter",instance="n0"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="a-fifth",job="exporter",instance="n1"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="a-fifth",job="exporter",instance="n2"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="a-fifth",job="exporter",instance="n3"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="a-fifth",job="exporter",instance="n4"}', values: 1x4 stale}
+      - {series: 'up{cluster="a-fifth",job="exporter",instance="n4"}', values: 1x4 0x25}
+      - {series: 'kube_daemonset_status_desired_number_scheduled{cluster="a-fifth",namespace="kernel-gossip-node",daemonset="kernel-gossip-exporter"}', values: 5x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="pending",job="exporter",instance="n0"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="pending",job="exporter",instance="n1"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="pending",job="exporter",instance="n2"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="pending",job="exporter",instance="n3"}', values: 1x4 stale}
+      - {series: 'kube_daemonset_status_desired_number_scheduled{cluster="pending",namespace="kernel-gossip-node",daemonset="kernel-gossip-exporter"}', values: 4x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="shrunk",job="exporter",instance="n0"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="shrunk",job="exporter",instance="n1"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="shrunk",job="exporter",instance="n2"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="shrunk",job="exporter",instance="n3"}', values: 1x4 stale}
+      - {series: 'kube_daemonset_status_desired_number_scheduled{cluster="shrunk",namespace="kernel-gossip-node",daemonset="kernel-gossip-exporter"}', values: 4x4 3x25}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="restarted",job="exporter",instance="n0"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="restarted",job="exporter",instance="n1"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="restarted",job="exporter",instance="n2"}', values: 1x30}
+      - {series: 'kernel_gossip_exporter_build_info{cluster="restarted",job="exporter",instance="n3"}', values: 1x4 stale _x12 1x12}
+      - {series: 'kube_daemonset_status_desired_number_scheduled{cluster="restarted",namespace="kernel-gossip-node",daemonset="kernel-gossip-exporter"}', values: 4x30}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 19m}
+      - expr: count by (cluster) (last_over_time(ALERTS{alertname="KernelGossipExporterAbsent",alertstate="firing"}[1h]))
+        eval_time: 20m
+        exp_samples: &missing
+          - {labels: '{cluster="down"}', value: 1}
+          - {labels: '{cluster="pending"}', value: 1}
+      - expr: count by (cluster) (last_over_time(ALERTS{alertname="KernelGossipExporterAbsent",alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples: *missing

@@ -24,7 +24,6 @@ tests:
         eval_time: 3m
         exp_samples:
           - {labels: '{workload="severe"}', value: 1}
-          - {labels: '{workload="rising"}', value: 1}
           - {labels: '{workload="lossy"}', value: 1}
           - {labels: '{workload="dropping"}', value: 1}
           - {labels: '{workload="stalled"}', value: 1}
@@ -281,4 +280,40 @@ tests:
     promql_expr_test:
       - expr: count by (workload) (ALERTS{alertstate="firing",severity="warning",workload!=""})
         eval_time: 5m
+        exp_samples: []
+
+  # ALERTS_FOR_STATE is the time at which an alert began, so it changes if the alert flaps.
+  - name: stalls that recur are one incident
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="three-stalls-0",container="app",workload="three-stalls",workload_kind="Deployment",kind="delay"}', values: 40 stale _x3 40 stale _x3 40 stale _x3}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="absorbed-spike-0",container="app",workload="absorbed-spike",workload_kind="Deployment",kind="delay"}', values: 40 40 40 1 stale}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="too-rare-0",container="app",workload="too-rare",workload_kind="Deployment",kind="delay"}', values: 40 stale _x9 40 stale _x9 40 stale _x9 40 stale _x9 40 stale _x9 40 stale _x9}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="every-5m-0",container="app",workload="every-5m",workload_kind="Deployment",kind="delay"}', values: 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="every-15m-0",container="app",workload="every-15m",workload_kind="Deployment",kind="delay"}', values: 40 40 stale _x12 40 40 stale _x12 40 40 stale _x12 40 40 stale _x12}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="every-28m-0",container="app",workload="every-28m",workload_kind="Deployment",kind="delay"}', values: 40 40 40 stale _x24 40 40 40 stale _x24 40 40 40 stale _x24}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="starved-0",container="app",workload="starved",workload_kind="Deployment",kind="cpu_wait"}', values: 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3 40 stale _x3}
+    promql_expr_test:
+      - expr: count by (workload) (ALERTS{alertstate="firing",severity="warning",workload!=""})
+        eval_time: 14m
+        exp_samples: []
+      - expr: min by (workload) (min_over_time(timestamp(ALERTS{alertstate="firing",severity="warning",workload!=""})[2h:1m])) / 60
+        eval_time: 100m
+        exp_samples:
+          - {labels: '{workload="every-5m"}', value: 15}
+          - {labels: '{workload="starved"}', value: 15}
+          - {labels: '{workload="every-15m"}', value: 16}
+          - {labels: '{workload="every-28m"}', value: 28}
+      - expr: sum by (workload) (changes(ALERTS_FOR_STATE{severity="warning",workload!=""}[2h])) > 0
+        eval_time: 100m
+        exp_samples: []
+      - expr: count by (workload) (ALERTS{alertstate="firing",severity="warning",workload!=""})
+        eval_time: 60m
+        exp_samples:
+          - {labels: '{workload="every-5m"}', value: 1}
+          - {labels: '{workload="starved"}', value: 1}
+          - {labels: '{workload="every-15m"}', value: 1}
+          - {labels: '{workload="every-28m"}', value: 1}
+      - expr: count by (workload) (ALERTS{alertstate="firing",severity="warning",workload!=""})
+        eval_time: 90m
         exp_samples: []

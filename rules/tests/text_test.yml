@@ -26,7 +26,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/web was harmed by its CPU limit.
-              description: 'Throttling delayed the slowest requests of app by 250ms or more. Metrics show 30% of the limit in use, but the kernel throttled 72% of the periods. Set a CPU limit of about 1100m for app. For details, run: kubectl gossip show deployment/web -n shop'
+              description: 'Throttling delayed the slowest requests of app by 250ms. Metrics show 30% of the limit in use, but the kernel throttled 72% of the periods. Set a CPU limit of about 1100m for app. For details, run: kubectl gossip show deployment/web -n shop'
       - eval_time: 11m
         alertname: KernelGossipCPULimitHarmful
         exp_alerts:
@@ -35,7 +35,7 @@ tests:
               dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=web
               runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
               summary: Deployment shop/web was harmed by its CPU limit.
-              description: 'Throttling delayed the slowest requests of app by 250ms or more. For details, run: kubectl gossip show deployment/web -n shop'
+              description: 'Throttling delayed the slowest requests of app by 2000ms. For details, run: kubectl gossip show deployment/web -n shop'
 
   - name: the text about a restart is complete at once, and lasts as long as the alert
     interval: 1m
@@ -161,3 +161,70 @@ tests:
               summary: Deployment shop/web has a CPU limit that is too low.
               description: 'Set a CPU limit of about 1100m for app. For details, run: kubectl gossip show deployment/web -n shop'
       - {eval_time: 62m, alertname: KernelGossipCPULimitLow}
+
+  - name: a delay has its mark, and is never below its threshold
+    interval: 1m
+    input_series:
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="queued-0",container="app",workload="queued",workload_kind="Deployment",kind="delay"}', values: 4.5x16}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="queued-0",container="app",workload="queued",workload_kind="Deployment",evidence="work_delayed"}', values: 0.085x16}
+      - {series: 'kernel_gossip_harm_queue_seconds{namespace="shop",pod="queued-0",container="app",workload="queued",workload_kind="Deployment"}', values: 0.9x16}
+      - {series: 'kernel_gossip_max_delay_seconds{namespace="shop",pod="queued-0",container="app",workload="queued",workload_kind="Deployment"}', values: 0.2x16}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="streamed-0",container="app",workload="streamed",workload_kind="Deployment",kind="delay"}', values: 12x16}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="streamed-0",container="app",workload="streamed",workload_kind="Deployment",evidence="work_delayed"}', values: 0.6x16}
+      - {series: 'kernel_gossip_max_delay_seconds{namespace="shop",pod="streamed-0",container="app",workload="streamed",workload_kind="Deployment"}', values: 0.05x16}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="saturated-0",container="app",workload="saturated",workload_kind="Deployment",kind="delay"}', values: 4x16}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="saturated-0",container="app",workload="saturated",workload_kind="Deployment",evidence="work_delayed"}', values: 0.1x16}
+      - {series: 'kernel_gossip_max_delay_seconds{namespace="shop",pod="saturated-0",container="app",workload="saturated",workload_kind="Deployment"}', values: 0.2x16}
+      - {series: 'kernel_gossip_cpu_saturated{namespace="shop",pod="saturated-0",container="app"}', values: 1x16}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="ending-0",container="app",workload="ending",workload_kind="Deployment",kind="delay"}', values: 1.2x9 1x6}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="ending-0",container="app",workload="ending",workload_kind="Deployment",evidence="requests_delayed"}', values: 0.06x9 0.04x6}
+      - {series: 'kernel_gossip_max_delay_seconds{namespace="shop",pod="ending-0",container="app",workload="ending",workload_kind="Deployment"}', values: 0.05x16}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="eased-0",container="app",workload="eased",workload_kind="Deployment",kind="delay"}', values: 40x9 2x6}
+      - {series: 'kernel_gossip_requests_harmful_delay_seconds{namespace="shop",pod="eased-0",container="app",workload="eased",workload_kind="Deployment",evidence="requests_delayed"}', values: 2x9 0.1x6}
+      - {series: 'kernel_gossip_max_delay_seconds{namespace="shop",pod="eased-0",container="app",workload="eased",workload_kind="Deployment"}', values: 0.05x16}
+      - {series: 'kernel_gossip_harm{namespace="shop",pod="starved-0",container="app",workload="starved",workload_kind="Deployment",kind="cpu_wait"}', values: 24x16}
+      - {series: 'kernel_gossip_harm_ratio{namespace="shop",pod="starved-0",container="app",workload="starved",workload_kind="Deployment",kind="cpu_wait"}', values: 0.9x16}
+      - {series: 'kernel_gossip_harm_wait_seconds{namespace="shop",pod="starved-0",container="app",workload="starved",workload_kind="Deployment"}', values: 1.2x16}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: KernelGossipCPULimitHarmful
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, workload: queued, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=queued
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/queued was harmed by its CPU limit.
+              description: 'Throttling delayed the slowest requests of app by about 900ms. For details, run: kubectl gossip show deployment/queued -n shop'
+          - exp_labels: {severity: warning, namespace: shop, workload: streamed, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=streamed
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/streamed was harmed by its CPU limit.
+              description: 'Throttling delayed the slowest requests of app by 600ms or more. For details, run: kubectl gossip show deployment/streamed -n shop'
+          - exp_labels: {severity: warning, namespace: shop, workload: saturated, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=saturated
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/saturated was harmed by its CPU limit.
+              description: 'Throttling made the work of app queue up. The CPU limit of app was saturated, so a backlog may have grown. For details, run: kubectl gossip show deployment/saturated -n shop'
+          - exp_labels: {severity: warning, namespace: shop, workload: ending, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=ending
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/ending was harmed by its CPU limit.
+              description: 'Throttling delayed the slowest requests of app by 60ms. For details, run: kubectl gossip show deployment/ending -n shop'
+          - exp_labels: {severity: warning, namespace: shop, workload: eased, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=eased
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
+              summary: Deployment shop/eased was harmed by its CPU limit.
+              description: 'Throttling delayed the slowest requests of app by 100ms. For details, run: kubectl gossip show deployment/eased -n shop'
+      - eval_time: 16m
+        alertname: KernelGossipWaitingForCPU
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, workload: starved, workload_kind: Deployment}
+            exp_annotations:
+              dashboard_url: /d/kernel-gossip-workload?var-cluster=&var-namespace=shop&var-workload_kind=Deployment&var-workload=starved
+              runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
+              summary: Deployment shop/starved waited for a CPU.
+              description: 'Competition for CPUs, not a CPU limit, made app wait for up to 90% of the time in which it had work. The slowest requests of app waited 1200ms for a CPU. For details, run: kubectl gossip show deployment/starved -n shop'

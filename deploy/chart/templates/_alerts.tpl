@@ -82,6 +82,8 @@ A rule's labels are added after its expression is evaluated, so excludeNamespace
 {{- else if not (get $v.disabled $name) }}
 {{- $override := get $v.overrides $name | default dict }}
 {{- $_ := mergeOverwrite $rule (dict "labels" (merge (pick $override "severity") $rule.labels $v.labels)) }}
+{{- /* A workload that changes its team would otherwise have two alerts with the same labels, which fails the rule. */}}
+{{- if hasKey $v.labels "team" }}{{ $_ := set $rule "expr" (replace ", team)" ")" $rule.expr) }}{{ end }}
 {{- if has $name $aboutInstallation }}{{ $_ := set $rule.labels "namespace" $namespace }}{{ end }}
 {{- if and (get $override "for") (hasKey $rule "for") }}{{ $_ := set $rule "for" $override.for }}{{ end }}
 {{- if $v.linkExternalCluster }}

@@ -29,8 +29,8 @@ type finding struct {
 	workload, harm string
 	now, peak      float64
 	latency        float64
-	isLowerBound   bool
-	queued, setTo  float64
+	evidence       string
+	setTo          float64
 }
 
 func askOverview(t *testing.T, player *play.Player, id int, column string, at time.Time) promql.Vector {
@@ -64,11 +64,10 @@ func readOverview(t *testing.T, player *play.Player, at time.Time) (harmed int, 
 
 	for column, set := range map[string]func(*finding, promql.Sample){
 		"Now":    func(row *finding, s promql.Sample) { row.now = s.F },
-		"Queued": func(row *finding, s promql.Sample) { row.queued = s.F },
 		"Set to": func(row *finding, s promql.Sample) { row.setTo = s.F },
 		"Latency": func(row *finding, s promql.Sample) {
 			row.latency = s.F
-			row.isLowerBound = s.Metric.Get("evidence") == "work_delayed"
+			row.evidence = s.Metric.Get("evidence")
 		},
 	} {
 		for _, s := range ask(column) {
@@ -145,11 +144,11 @@ func TestOverviewSortsByTheMultiple(t *testing.T) {
 
 	harmed, rows := readOverview(t, player, player.End())
 	assert.Equal(t, []finding{
-		{workload: "slow", harm: "delay", now: 50, peak: 50, latency: 2.5, setTo: 1100},
-		{workload: "pooled", harm: "delay", now: 48, peak: 48, latency: 0.04, isLowerBound: true, queued: 2.4, setTo: 1100},
+		{workload: "slow", harm: "delay", now: 50, peak: 50, latency: 2.5, evidence: "requests_delayed", setTo: 1100},
+		{workload: "pooled", harm: "delay", now: 48, peak: 48, latency: 2.4, evidence: "work_queued", setTo: 1100},
 		{workload: "syslog", harm: "datagrams", now: 15, peak: 15, setTo: 1100},
-		{workload: "consumer", harm: "delay", now: 6, peak: 6, queued: 0.3, setTo: 1100},
-		{workload: "bare", harm: "delay", now: 1.2, peak: 9, latency: 0.06},
+		{workload: "consumer", harm: "delay", now: 6, peak: 6, latency: 0.3, evidence: "work_queued", setTo: 1100},
+		{workload: "bare", harm: "delay", now: 1.2, peak: 9, latency: 0.06, evidence: "requests_delayed"},
 		{workload: "peak", harm: "delay", peak: 80, setTo: 1100},
 		{workload: "fixed", harm: "delay", peak: 2},
 		{workload: "bare", harm: "oom_kill", peak: 1},

@@ -52,18 +52,22 @@ func checkTables(t *testing.T, tab panels.Tab) {
 		modelWorkload("Deployment", "calm"),
 		modelWorkload("Job", "batch", needsMore),
 		modelWorkload("Deployment", "slow", harmOf(event.HarmDelay, "5x40"), measured+"0.25x40"),
+		modelWorkload("Deployment", "starved", harmOf(event.HarmCPUWait, "24x40"), "harm_wait_seconds{W} 1.2x40"),
+		modelWorkload("Deployment", "streamed", harmOf(event.HarmDelay, "12x40"), atLeast+"0.6x40"),
 		modelWorkload("Deployment", "pooled", needsMore, harmOf(event.HarmDelay, "48x40"), atLeast+"0.04x40", "harm_queue_seconds{W} 2.4x40", harmOf(event.HarmOOMKill, "1x20")))
 	rows, err := tab.Table(scene(t, harmed, dashboardOf(t, build.UIDLying), nil), findingsTable)
 	require.NoError(t, err)
 
 	var got [][]string
 	for _, row := range rows {
-		got = append(got, []string{row["Workload"], row["Harm"], row["Now"], row["Peak"], row["Latency"], row["Evidence"], row["Queued"], row["Set to"]})
+		got = append(got, []string{row["Workload"], row["Harm"], row["Now"], row["Peak"], row["Latency"], row["Evidence"], row["Set to"]})
 	}
 	assert.ElementsMatch(t, [][]string{ // The texts lack their units.
-		{"pooled", "delay", "48.0", "48.0", "40", "or more", "2.40", "1100m"},
-		{"slow", "delay", "5.0", "5.0", "250", "measured", "–", "–"},
-		{"pooled", "oom_kill", "–", "1.0", "–", "–", "–", "1100m"},
-		{"batch", "–", "–", "–", "–", "–", "–", "1100m"},
+		{"pooled", "delay", "48.0", "48.0", "2.40", "estimated", "1100m"},
+		{"slow", "delay", "5.0", "5.0", "250", "measured", "–"},
+		{"starved", "cpu_wait", "24.0", "24.0", "1.20", "measured", "–"},
+		{"streamed", "delay", "12.0", "12.0", "600", "or more", "–"},
+		{"pooled", "oom_kill", "–", "1.0", "–", "–", "1100m"},
+		{"batch", "–", "–", "–", "–", "–", "1100m"},
 	}, got)
 }

@@ -106,7 +106,7 @@ func (m *machine) awaitCommands(t *testing.T, servers []server) map[string]strin
 
 			if _, isKnown := commands[servers[i].name]; !isKnown && strings.Contains(a.Annotations.Description, "Set a CPU limit") {
 				t.Log(a.Annotations.Description)
-				_, command, _ := strings.Cut(a.Annotations.Description, "On its machine, run: ")
+				_, command, _ := strings.Cut(a.Annotations.Description, ", run: ")
 				commands[servers[i].name] = strings.TrimSpace(command)
 			}
 		}

@@ -49,7 +49,7 @@ func TestAnIncidentBeginsEndsAndIsRemembered(t *testing.T) {
 		assert.Equal(t, []change{{4, current}, {74, silent}}, changes["the limit"])
 		assert.Equal(t, []change{{8, current}, {26, silent}}, changes["the alert"])
 
-		assert.Len(t, texts, 5)
+		assert.Len(t, texts, 6)
 		for view, text := range texts {
 			assert.Equal(t, []change{{4, current}, {15, past}}, changes[view], view)
 			assert.Regexp(t, `\+1\.0s \(past\)|by 1\.0 s on Jan 8 at 14:(1\d|20) UTC`, text, "%s, an hour later", view)

@@ -57,6 +57,12 @@ func (w *watcher) next() bool {
 		return false
 	}
 
+	w.scrapeAndEvaluate()
+	return true
+}
+
+// scrapeAndEvaluate lets Prometheus catch up with the clock, and returns the alerts that it has sent.
+func (w *watcher) scrapeAndEvaluate() (sent []promtest.Alert) {
 	w.wasScraped = false
 	for ; !w.second.After(time.Now()); w.second = w.second.Add(time.Second) {
 		if w.second.Unix()%scrapeSeconds == 0 {
@@ -64,9 +70,9 @@ func (w *watcher) next() bool {
 			w.prometheus.Scrape("operator", w.Operator, w.second)
 			w.wasScraped = true
 		}
-		w.prometheus.EvaluateRules(w.second)
+		sent = append(sent, w.prometheus.EvaluateRules(w.second)...)
 	}
-	return true
+	return sent
 }
 
 // value returns the highest result of a query, or 0.

@@ -2,6 +2,7 @@ package recorded_test
 
 import (
 	"context"
+	"fmt"
 	"html"
 	"io"
 	"log/slog"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/assert"
@@ -24,6 +26,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
 	exporterview "github.com/kernel-gossip/kernel-gossip/exporter/view"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/recorded"
@@ -66,6 +69,62 @@ func TestAllViewsShowOneVerdict(t *testing.T) {
 	})
 }
 
+// The recorded gRPC server has a lower bound of under 100 ms, and a queue time that is several times as long.
+func TestAllViewsAndTheAlertShowOneDelay(t *testing.T) {
+	t.Parallel()
+	tape := readTape(t, "unseen")
+	tape.KeepOnly("grpc")
+
+	synctest.Test(t, func(t *testing.T) {
+		w := watch(t, tape)
+		for len(w.Events) == 0 || !w.container("grpc").Verdict.Has(event.HarmDelay) || w.container("grpc").Verdict.OfLimit.QueueSeconds == 0 {
+			require.True(t, w.next(), "no event had a queue time")
+		}
+
+		impact := harm.OfVerdict(w.container("grpc").Verdict, w.Snapshot.At)
+		one := harm.DelayOf(impact)
+		require.Equal(t, harm.Estimated, one.Basis)
+		require.Greater(t, one.Seconds, 0.2)
+
+		texts := w.readViews(t, "slow", "grpc")
+		require.Len(t, texts, 6)
+		assert.Contains(t, texts["the wide list"], harm.Parts(impact))
+		assert.Contains(t, texts["show"], "The share of delayed requests is unknown, because requests overlap")
+		for name, text := range texts {
+			wanted := "latency " + one.Cell()
+			if name == "show" {
+				wanted = "requests by " + one.String()
+			}
+			assert.Contains(t, text, wanted, name)
+			assert.NotContains(t, strings.ReplaceAll(text, harm.Parts(impact), ""), "ms or more", name)
+		}
+
+		description := w.holdVerdictUntilAlert(t)
+		assert.Contains(t, description, fmt.Sprintf("by about %.0fms.", 1000*one.Seconds))
+		assert.InDelta(t, one.Seconds, w.value("workload:kernel_gossip_harmful_delay_seconds:max5m"), 1e-9, "the README's query and the dashboards")
+		assert.InDelta(t, one.Seconds/delay.HarmfulSeconds, w.value("kernel_gossip_harm"), 0.01)
+	})
+}
+
+// holdVerdictUntilAlert repeats the last sample, and returns the description of the first warning.
+func (w *watcher) holdVerdictUntilAlert(t *testing.T) string {
+	for range 10 * 60 {
+		time.Sleep(time.Second)
+		repeated := *w.Snapshot
+		repeated.At = time.Now()
+		w.Snapshot = &repeated
+
+		for _, a := range w.scrapeAndEvaluate() {
+			if a.Labels.Get("alertname") == recorded.HarmfulAlert {
+				return a.Annotations.Get("description")
+			}
+		}
+	}
+
+	require.Fail(t, "no warning fired")
+	return ""
+}
+
 func readTape(t *testing.T, name string) *recorded.Tape {
 	tape, err := recorded.Read(filepath.Join(dir, "testdata", name+recorded.Suffix))
 	require.NoError(t, err)
@@ -93,6 +152,10 @@ func (w *watcher) readViews(t *testing.T, namespace, deployment string) map[stri
 	texts := map[string]string{"top": w.readTop(t), "the exporter's page": w.readExporterPage(t), "the operator's page": w.readOperatorPage(t)}
 	if found := w.Operator.Findings(); len(found.Whispers)+len(found.Workloads) > 0 { // Otherwise, the plugin would measure on the kubelets.
 		texts["the list"] = printed(func(p plugin.Plugin) error { return p.List(t.Context(), "", "") })
+		texts["the wide list"] = printed(func(p plugin.Plugin) error {
+			p.Printer.Format = output.Wide
+			return p.List(t.Context(), "", "")
+		})
 		texts["show"] = printed(func(p plugin.Plugin) error {
 			return p.Show(t.Context(), source.Target{Kind: "deployment", Name: deployment})
 		})

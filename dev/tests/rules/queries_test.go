@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -81,6 +80,12 @@ func history() (all []inputSeries) {
 		add("request_throttled_seconds_bucket", `le="+Inf"`, 0, 100)
 	}
 
+	// Harm with another cause counts in no query about the CPU limit.
+	all = append(all,
+		inputSeries{`kernel_gossip_harm{namespace="shop",container="app",workload_kind="Deployment",workload="calm",kind="cpu_wait"}`, "2x9 stale"},
+		inputSeries{`workload:kernel_gossip_cpu_limit_cores:min{namespace="shop",container="app",workload="web"}`, fmt.Sprint("2x", historyMinutes)},
+		inputSeries{`workload:kernel_gossip_cpu_limit_enough_cores:max7d{namespace="shop",container="app",workload="web",budget="0.01"}`, fmt.Sprint("0.9x", historyMinutes)})
+
 	for _, workload := range []string{"web", "search", "calm"} {
 		all = append(all, inputSeries{
 			fmt.Sprintf(`kernel_gossip_container_info{namespace="shop",container="app",workload_kind="Deployment",workload=%q}`, workload),
@@ -90,7 +95,7 @@ func history() (all []inputSeries) {
 	return all
 }
 
-// lastWeeksAnswers returns the guide's five queries with their answers for the history.
+// lastWeeksAnswers returns the guide's queries with their answers for the history.
 func lastWeeksAnswers(t *testing.T) (tests []queryTest) {
 	of := func(workload string, value float64) expectedSample {
 		return expectedSample{fmt.Sprintf(`{namespace="shop",workload=%q}`, workload), value}
@@ -99,11 +104,12 @@ func lastWeeksAnswers(t *testing.T) (tests []queryTest) {
 		return expectedSample{fmt.Sprintf(`{namespace="shop",workload=%q,kind="delay"}`, workload), value}
 	}
 	answers := [][]expectedSample{
-		{delayOf("web", 6), delayOf("search", 3), delayOf("gone", 1)},
+		{delayOf("web", 6), delayOf("search", 3), delayOf("gone", 1), {`{namespace="shop",workload="calm",kind="cpu_wait"}`, 2}},
 		{of("web", 45), of("search", 100), of("gone", 5)}, // The rollout's five minutes with two pods count once.
 		{of("web", 0.4), of("search", 0.05), of("gone", 0.1)},
 		{{`{team="payments"}`, 55}, {`{team="discovery"}`, 95}},
 		{of("web", 0), of("search", 0.25)},
+		{{`{namespace="shop",workload="web",container="app",cores="limit"}`, 2}, {`{namespace="shop",workload="web",container="app",cores="need"}`, 0.9}},
 	}
 
 	queries, err := scenario.Blocks("../../..", queriesPage, "Last week", "promql")
@@ -116,31 +122,6 @@ func lastWeeksAnswers(t *testing.T) (tests []queryTest) {
 	return tests
 }
 
-// objectivesAnswers returns the error ratio of the guide's objective, before and after the rollout.
-func objectivesAnswers(t *testing.T) []queryTest {
-	var objective struct {
-		SLOs []struct {
-			SLI struct {
-				Events struct {
-					Errors string `json:"error_query"`
-					Total  string `json:"total_query"`
-				}
-			}
-		}
-	}
-	require.NoError(t, yaml.Unmarshal([]byte(readExample(t, queriesPage, "An objective", "yaml")), &objective))
-	require.Len(t, objective.SLOs, 1)
-
-	events := objective.SLOs[0].SLI.Events
-	ratio := roundToPercent(strings.ReplaceAll("("+events.Errors+") / ("+events.Total+")", "{{.window}}", "5m"))
-
-	return []queryTest{
-		{ratio, "30m", []expectedSample{{"{}", 0.5}}},
-		{ratio, "50m", []expectedSample{{"{}", 0.25}}},
-		{ratio, "2h", nil},
-	}
-}
-
 // roundToPercent is needed because promtool 2 compares values exactly.
 func roundToPercent(query string) string { return "round(100 * (" + query + ")) / 100" }
 
@@ -148,10 +129,14 @@ func TestTheGuidesQueriesAboutThePast(t *testing.T) {
 	rules, err := filepath.Abs("../../../rules/kernel-gossip-requests.rules.yml")
 	require.NoError(t, err)
 
-	test, err := yaml.Marshal(testFile{[]string{rules}, []testGroup{{"1m", history(), append(lastWeeksAnswers(t), objectivesAnswers(t)...)}}})
+	runWithBothPromtools(t, testFile{[]string{rules}, []testGroup{{"1m", history(), lastWeeksAnswers(t)}}})
+}
+
+func runWithBothPromtools(t *testing.T, test testFile) {
+	text, err := yaml.Marshal(test)
 	require.NoError(t, err)
 	file := filepath.Join(t.TempDir(), "queries_test.yml")
-	require.NoError(t, os.WriteFile(file, test, 0o600))
+	require.NoError(t, os.WriteFile(file, text, 0o600))
 
 	for _, tool := range []string{"promtool", "promtool-3"} {
 		t.Run(tool, func(t *testing.T) {

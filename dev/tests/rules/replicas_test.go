@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 func TestEvidenceIsAboutTheWorstReplica(t *testing.T) {
@@ -115,8 +117,8 @@ func TestThePluginReadsPastHarm(t *testing.T) {
 			continue
 		}
 		require.NotNil(t, past)
-		assert.Equal(t, 0.15, past.DelaySeconds)
-		assert.Equal(t, map[string]float64{"unchanged": 2.5}[w.Name], past.QueueSeconds, "the wait in a client's pool")
+		delays := map[string]harm.Delay{"lowered": {Seconds: 0.15}, "unchanged": {Seconds: 2.5, Basis: harm.Estimated}}
+		assert.Equal(t, delays[w.Name], harm.DelayOf(past))
 
 		earliest := time.Unix(18*60, 0) // The query has steps of three minutes.
 		if w.Name == "lowered" {        // The limit must be constant around a delay.

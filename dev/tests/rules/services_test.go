@@ -38,7 +38,7 @@ func TestCommandsInAlertsAboutServices(t *testing.T) {
 		require.Len(t, s.listFiring(), 1, path)
 		alert := s.listFiring()[0]
 
-		description, command, _ := strings.Cut(strings.TrimSpace(alert.Annotations.Get("description")), " On its machine, run: ")
+		description, command, _ := strings.Cut(strings.TrimSpace(alert.Annotations.Get("description")), " On web1, run: ")
 		assert.Equal(t, want.command, command, path)
 		assert.True(t, strings.HasSuffix(description, "Set a CPU limit of about 1100m for "+want.name+"."), description)
 		assert.Contains(t, alert.Annotations.Get("summary"), want.name+" was harmed by its CPU limit.")
@@ -54,5 +54,14 @@ func TestACommandEndsItsAlert(t *testing.T) {
 	})
 
 	require.Len(t, s.listFiring(), 1)
-	assert.Regexp(t, `restart of payload .* On its machine, run: systemctl set-property web.service CPUQuota=110%\s*$`, s.listFiring()[0].Annotations.Get("description"))
+	assert.Regexp(t, `restart of payload .* On web1, run: systemctl set-property web.service CPUQuota=110%\s*$`, s.listFiring()[0].Annotations.Get("description"))
+}
+
+func TestAnAlertWithoutACommandNamesTheMachine(t *testing.T) {
+	s := playRules(t, 0, func(s *simulation) {
+		s.set("harm", 1, serviceLabels("/system.slice/web.service", "kind", "oom_kill")...)
+	})
+
+	require.Len(t, s.listFiring(), 1)
+	assert.Regexp(t, `of web\.service\..* The machine is web1\.$`, s.listFiring()[0].Annotations.Get("description"))
 }

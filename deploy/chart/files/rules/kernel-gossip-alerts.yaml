@@ -45,35 +45,42 @@ spec:
             unless (kernel_gossip_harm_outlier and on (cluster, namespace, workload, workload_kind, container)
               sum by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_harm{kind="delay"}[5m]))
                 < count by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_container_info))
-        )
+        ) >= bool 4
           or
         max by (cluster, namespace, workload, workload_kind, team, container, kind, pod) (
           kernel_gossip_harm{kind!~"delay|datagrams",exported_pod=""} and last_over_time(kernel_gossip_harm[90s])
-        )
-      record: workload:kernel_gossip_counted_harm:max
+        ) >= bool 4
+      record: workload:kernel_gossip_harm_is_severe:bool
     - expr: |
         group by (cluster, namespace, workload, workload_kind, team, kind) (
-          workload:kernel_gossip_counted_harm:max
-            and count_over_time(workload:kernel_gossip_counted_harm:max[4m30s]) >= 4
-            and quantile_over_time(0.25, workload:kernel_gossip_counted_harm:max[4m30s]) >= 4
+          workload:kernel_gossip_harm_is_severe:bool == 1 and sum_over_time(workload:kernel_gossip_harm_is_severe:bool[30m30s]) >= 4
         )
       labels:
         reason: severe
       record: workload:kernel_gossip_harm_due:bool
     - expr: |
+        group by (cluster, namespace, workload, workload_kind, team, kind) (last_over_time((
+          workload:kernel_gossip_harm_is_severe:bool == 1
+            and sum_over_time(workload:kernel_gossip_harm_is_severe:bool[30m30s]) >= 4
+            and count_over_time(workload:kernel_gossip_harm_is_severe:bool[12m30s]) < 4
+        )[18m30s:1m]))
+      labels:
+        reason: recurring
+      record: workload:kernel_gossip_harm_due:bool
+    - expr: |
         group by (cluster, namespace, workload, workload_kind, team, kind) (
-          workload:kernel_gossip_counted_harm:max
+          workload:kernel_gossip_harm_is_severe:bool
             and on (cluster, namespace, workload, workload_kind, container, kind)
-          sum by (cluster, namespace, workload, workload_kind, container, kind, pod) (count_over_time(workload:kernel_gossip_counted_harm:max[1h]))
+          sum by (cluster, namespace, workload, workload_kind, container, kind, pod) (count_over_time(workload:kernel_gossip_harm_is_severe:bool[1h]))
             >= on (kind) group_left () max by (kind) (alert:kernel_gossip_wait_minutes:info)
             and on (cluster, namespace, workload, workload_kind, container, kind)
-          count_over_time(workload:kernel_gossip_counted_harm:max[15m])
+          count_over_time(workload:kernel_gossip_harm_is_severe:bool[15m])
             >= on (kind) group_left () max by (kind) (clamp_max(alert:kernel_gossip_wait_minutes:info, 4))
         )
       labels:
         reason: lasting
       record: workload:kernel_gossip_harm_due:bool
-    - expr: group by (cluster, namespace, workload, workload_kind, team, kind) (workload:kernel_gossip_counted_harm:max{kind=~"restart|oom_kill|host_tampering"})
+    - expr: group by (cluster, namespace, workload, workload_kind, team, kind) (workload:kernel_gossip_harm_is_severe:bool{kind=~"restart|oom_kill|host_tampering"})
       labels:
         reason: event
       record: workload:kernel_gossip_harm_due:bool
@@ -86,7 +93,7 @@ spec:
             min by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_cpu_limit_cores:min4m{workload_kind="CronJob"}[1h]))
         )
       record: workload:kernel_gossip_cpu_limit_to_raise_cores:max
-    - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="restart"}[15m]))
+    - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm_is_severe:bool{kind="restart"}[15m]))
       labels:
         about: limit
         order: "1"
@@ -104,22 +111,22 @@ spec:
       labels:
         about: limit
         command: "true"
-        text: 'On its machine, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%'
+        text: 'On %[3]s, run: systemctl set-property %[1]s CPUQuota=%.0[2]f%%'
       record: workload:kernel_gossip_sentence:max
     - expr: max by (cluster, namespace, workload, workload_kind, container) (workload:kernel_gossip_cpu_limit_to_raise_cores:max{container=~`/(docker/|system.slice/docker-)[0-9a-f]{64}([.]scope)?`})
       labels:
         about: limit
         command: "true"
-        text: 'On its machine, run: docker update --cpus=%.2[2]f %[1]s'
+        text: 'On %[3]s, run: docker update --cpus=%.2[2]f %[1]s'
       record: workload:kernel_gossip_sentence:max
-    - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="oom_kill"}[15m]))
+    - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm_is_severe:bool{kind="oom_kill"}[15m]))
       labels:
         about: other
         order: "2"
         text: The OOM killer killed a process of %[1]s. Check its memory limit, or
           look for a leak.
       record: workload:kernel_gossip_sentence:max
-    - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_counted_harm:max{kind="host_tampering"}[15m]))
+    - expr: max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm_is_severe:bool{kind="host_tampering"}[15m]))
       labels:
         about: other
         order: "1"
@@ -133,12 +140,13 @@ spec:
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
         description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''limit'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .cluster .namespace .workload .workload_kind | query | sortByLabel "order"
-          | sortByLabel "container" | sortByLabel "command" -}} {{ printf .Labels.text
-          (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
-          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
-          details, run: kubectl gossip show {{ $w }}{{ end }}{{ end }}'
+          $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel
+          "order" | sortByLabel "container" | sortByLabel "command" -}} {{ printf
+          .Labels.text (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
+          "") .Value .Labels.namespace }} {{ end -}} {{ $w := printf "%s/%s -n %s"
+          (toLower .workload_kind) .workload .namespace -}} {{ if match `^\w+/\w[\w.-]*
+          -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}{{
+          end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitHarmful.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} was harmed by its
@@ -152,13 +160,14 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
-        description: '{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
-          | query | sortByLabel "order" | sortByLabel "container" -}} {{ printf .Labels.text
-          (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$`
-          $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}'
+        description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel
+          "order" | sortByLabel "container" -}} {{ printf .Labels.text (or .Labels.container
+          "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "")
+          .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
+          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
+          details, run: kubectl gossip show {{ $w }} {{- else if eq .workload_kind
+          "Cgroup" }}The machine is {{ .namespace }}.{{ end }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipWaitingForCPU.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} waited for a CPU.'
@@ -171,13 +180,14 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
-        description: '{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
-          | query | sortByLabel "order" | sortByLabel "container" -}} {{ printf .Labels.text
-          (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$`
-          $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}'
+        description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel
+          "order" | sortByLabel "container" -}} {{ printf .Labels.text (or .Labels.container
+          "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "")
+          .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
+          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
+          details, run: kubectl gossip show {{ $w }} {{- else if eq .workload_kind
+          "Cgroup" }}The machine is {{ .namespace }}.{{ end }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipDroppingConnections.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} dropped connections
@@ -191,13 +201,14 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
-        description: '{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
-          | query | sortByLabel "order" | sortByLabel "container" -}} {{ printf .Labels.text
-          (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$`
-          $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}'
+        description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel
+          "order" | sortByLabel "container" -}} {{ printf .Labels.text (or .Labels.container
+          "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "")
+          .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
+          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
+          details, run: kubectl gossip show {{ $w }} {{- else if eq .workload_kind
+          "Cgroup" }}The machine is {{ .namespace }}.{{ end }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipShortOfMemory.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} was stalled on memory
@@ -211,13 +222,14 @@ spec:
           urlquery }}&var-namespace={{ .Labels.namespace | urlquery }}&var-workload_kind={{
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
-        description: '{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .Labels.cluster .Labels.namespace .Labels.workload .Labels.workload_kind
-          | query | sortByLabel "order" | sortByLabel "container" -}} {{ printf .Labels.text
-          (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .Labels.workload_kind)
-          .Labels.workload .Labels.namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$`
-          $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}'
+        description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''other'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
+          $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel
+          "order" | sortByLabel "container" -}} {{ printf .Labels.text (or .Labels.container
+          "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$" "")
+          .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
+          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
+          details, run: kubectl gossip show {{ $w }} {{- else if eq .workload_kind
+          "Cgroup" }}The machine is {{ .namespace }}.{{ end }}{{ end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipHostTampering.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} tried to load a kernel
@@ -229,22 +241,59 @@ spec:
   - interval: 1m
     name: kernel-gossip-sentences
     rules:
+    - expr: |
+        workload:kernel_gossip_harmful_delay_seconds:max5m
+          unless on (cluster, namespace, workload, workload_kind, container)
+        workload:kernel_gossip_harmful_delay_seconds:max5m
+          < on (cluster, namespace, workload, workload_kind, container) group_left ()
+        max by (cluster, namespace, workload, workload_kind, container) (kernel_gossip_max_delay_seconds)
+      record: workload:kernel_gossip_delay_above_threshold_seconds:max5m
+    - expr: |
+        topk by (cluster, namespace, workload, workload_kind, container) (1,
+          workload:kernel_gossip_delay_above_threshold_seconds:max5m
+            or on (cluster, namespace, workload, workload_kind, container)
+          max_over_time(workload:kernel_gossip_delay_above_threshold_seconds:max5m[35m])
+        )
+      record: workload:kernel_gossip_stated_delay_seconds:max35m
     - expr: 1000 * max by (cluster, namespace, workload, workload_kind, container)
-        (quantile_over_time(0.5, workload:kernel_gossip_harmful_delay_seconds:max5m[15m]))
+        (workload:kernel_gossip_stated_delay_seconds:max35m{evidence="requests_delayed"})
+      labels:
+        about: limit
+        order: "2"
+        text: Throttling delayed the slowest requests of %[1]s by %.0[2]fms.
+      record: workload:kernel_gossip_sentence:max
+    - expr: 1000 * max by (cluster, namespace, workload, workload_kind, container)
+        (workload:kernel_gossip_stated_delay_seconds:max35m{evidence="work_queued"})
+      labels:
+        about: limit
+        order: "2"
+        text: Throttling delayed the slowest requests of %[1]s by about %.0[2]fms.
+      record: workload:kernel_gossip_sentence:max
+    - expr: 1000 * max by (cluster, namespace, workload, workload_kind, container)
+        (workload:kernel_gossip_stated_delay_seconds:max35m{evidence="work_delayed"})
       labels:
         about: limit
         order: "2"
         text: Throttling delayed the slowest requests of %[1]s by %.0[2]fms or more.
       record: workload:kernel_gossip_sentence:max
     - expr: |
-        max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{kind="delay"}[15m]))
-          unless on (cluster, namespace, workload, workload_kind, container) last_over_time(workload:kernel_gossip_harmful_delay_seconds:max5m[17m])
+        max by (cluster, namespace, workload, workload_kind, container) (last_over_time(workload:kernel_gossip_harm:max{kind="delay"}[33m]))
+          unless on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_stated_delay_seconds:max35m
       labels:
         about: limit
         order: "2"
         text: Throttling made the work of %[1]s queue up.
       record: workload:kernel_gossip_sentence:max
-    - expr: max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_cpu_throttle_dropped_datagrams_per_second[15m])
+    - expr: |
+        max by (cluster, namespace, workload, workload_kind, container) (
+          last_over_time(kernel_gossip_harm{kind="delay"}[15m]) and on (cluster, namespace, pod, container) max_over_time(kernel_gossip_cpu_saturated[15m]) == 1
+        )
+      labels:
+        about: limit
+        order: 2a
+        text: The CPU limit of %[1]s was saturated, so a backlog may have grown.
+      record: workload:kernel_gossip_sentence:max
+    - expr: max by (cluster, namespace, workload, workload_kind, container) (max_over_time(kernel_gossip_cpu_throttle_dropped_datagrams_per_second[33m])
         > 0)
       labels:
         about: limit
@@ -270,22 +319,31 @@ spec:
         text: but the kernel throttled %.0[2]f%% of the periods.
       record: workload:kernel_gossip_sentence:max
     - expr: 100 * max by (cluster, namespace, workload, workload_kind, container)
-        (max_over_time(kernel_gossip_harm_ratio{kind="memory_stall"}[15m]))
+        (max_over_time(kernel_gossip_harm_ratio{kind="memory_stall"}[33m]))
       labels:
         about: other
         order: "3"
         text: A lack of memory stalled %[1]s for up to %.0[2]f%% of the time.
       record: workload:kernel_gossip_sentence:max
     - expr: 100 * max by (cluster, namespace, workload, workload_kind, container)
-        (max_over_time(kernel_gossip_harm_ratio{kind="cpu_wait"}[15m]))
+        (max_over_time(kernel_gossip_harm_ratio{kind="cpu_wait"}[33m]))
       labels:
         about: other
         order: "4"
         text: Competition for CPUs, not a CPU limit, made %[1]s wait for up to %.0[2]f%%
           of the time in which it had work.
       record: workload:kernel_gossip_sentence:max
+    - expr: |
+        1000 * max by (cluster, namespace, workload, workload_kind, container) (
+          kernel_gossip_harm_wait_seconds or on (cluster, namespace, workload, workload_kind, container) max_over_time(kernel_gossip_harm_wait_seconds[33m])
+        )
+      labels:
+        about: other
+        order: 4a
+        text: The slowest requests of %[1]s waited %.0[2]fms for a CPU.
+      record: workload:kernel_gossip_sentence:max
     - expr: 100 * max by (cluster, namespace, workload, workload_kind, container)
-        (max_over_time(kernel_gossip_harm_ratio{kind="connections"}[15m]))
+        (max_over_time(kernel_gossip_harm_ratio{kind="connections"}[33m]))
       labels:
         about: other
         order: "5"
@@ -304,12 +362,13 @@ spec:
           .Labels.workload_kind | urlquery }}&var-workload={{ .Labels.workload | urlquery
           }}
         description: '{{ with .Labels }}{{ range printf "workload:kernel_gossip_sentence:max{about=''limit'',cluster=%q,namespace=%q,workload=%q,workload_kind=%q}"
-          .cluster .namespace .workload .workload_kind | query | sortByLabel "order"
-          | sortByLabel "container" | sortByLabel "command" -}} {{ printf .Labels.text
-          (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
-          "") .Value }} {{ end -}} {{ $w := printf "%s/%s -n %s" (toLower .workload_kind)
-          .workload .namespace -}} {{ if match `^\w+/\w[\w.-]* -n [\w-]+$` $w }}For
-          details, run: kubectl gossip show {{ $w }}{{ end }}{{ end }}'
+          $.Labels.cluster .namespace .workload .workload_kind | query | sortByLabel
+          "order" | sortByLabel "container" | sortByLabel "command" -}} {{ printf
+          .Labels.text (or .Labels.container "the pod" | reReplaceAll "^/(.*/)?(docker-)?|[0-9a-f]{52}(.scope)?$"
+          "") .Value .Labels.namespace }} {{ end -}} {{ $w := printf "%s/%s -n %s"
+          (toLower .workload_kind) .workload .namespace -}} {{ if match `^\w+/\w[\w.-]*
+          -n [\w-]+$` $w }}For details, run: kubectl gossip show {{ $w }}{{ end }}{{
+          end }}'
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipCPULimitLow.md
         summary: '{{ .Labels.workload_kind }} {{ .Labels.namespace }}/{{ .Labels.workload
           | reReplaceAll "^/(.*/)?|[0-9a-f]{52}(.scope)?$" "" }} has a CPU limit that
@@ -430,6 +489,12 @@ spec:
       for: 15m
       labels:
         severity: info
+    - expr: |
+        1 - count by (cluster) (kernel_gossip_exporter_build_info) / max by (cluster) (
+          count by (cluster) (kernel_gossip_exporter_build_info or on (cluster, instance) instance:kernel_gossip_degraded:bool{reason="ExporterDown"})
+            or kube_daemonset_status_desired_number_scheduled{daemonset="kernel-gossip-exporter"}
+        )
+      record: cluster:kernel_gossip_missing_exporters:ratio
     - alert: KernelGossipExporterAbsent
       annotations:
         dashboard_url: /d/kernel-gossip-self?var-cluster={{ .Labels.cluster | urlquery
@@ -437,10 +502,11 @@ spec:
         description: No alert can report harm on their nodes. Check that the exporters
           run, and that Prometheus lists them as healthy targets.
         runbook_url: https://github.com/kernel-gossip/kernel-gossip/blob/main/rules/runbooks/KernelGossipExporterAbsent.md
-        summary: All or most kernel-gossip exporters{{ with .Labels.cluster }} of
-          cluster {{ . }}{{ end }} are not scraped.
+        summary: At least a quarter of the kernel-gossip exporters{{ with .Labels.cluster
+          }} of cluster {{ . }}{{ end }} are not scraped.
       expr: |
-        count by (cluster) (instance:kernel_gossip_degraded:bool{reason="ExporterDown"}) > count by (cluster) (kernel_gossip_exporter_build_info)
+        group by (cluster) (cluster:kernel_gossip_missing_exporters:ratio > 0.5)
+          or group by (cluster) (min_over_time(cluster:kernel_gossip_missing_exporters:ratio[5m30s]) >= 0.25)
           or (group by (cluster) (last_over_time(kernel_gossip_exporter_build_info[1d])) unless on (cluster) kernel_gossip_exporter_build_info)
           or on () absent(kernel_gossip_exporter_build_info)
       for: 10m

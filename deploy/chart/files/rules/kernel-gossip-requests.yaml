@@ -21,6 +21,6 @@ spec:
       record: workload:kernel_gossip_harm:max
     - expr: |
         topk by (cluster, namespace, workload, workload_kind, container) (1, max by (cluster, namespace, workload, workload_kind, team, container, evidence) (
-          kernel_gossip_requests_harmful_delay_seconds > 0
+          kernel_gossip_requests_harmful_delay_seconds > 0 or label_replace(kernel_gossip_harm_queue_seconds, "evidence", "work_queued", "", "")
         )) and on (cluster, namespace, workload, workload_kind, container) workload:kernel_gossip_harm:max{kind="delay"}
       record: workload:kernel_gossip_harmful_delay_seconds:max5m
