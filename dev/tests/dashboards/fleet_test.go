@@ -145,11 +145,7 @@ func assertSameHarm(t *testing.T, row finding, recentSeconds float64, listed *v1
 			lowest /= 3
 		}
 
-		shownSeconds := listed.DelaySeconds
-		if listed.LowerBound && !row.isLowerBound { // The finding has not yet got the measurement.
-			shownSeconds = max(shownSeconds, listed.QueueSeconds)
-		}
-		assert.GreaterOrEqual(t, shownSeconds, lowest, where)
+		assert.GreaterOrEqual(t, harm.DelayOf(listed).Seconds, lowest, where)
 		assert.LessOrEqual(t, listed.DelaySeconds, 1.25*recentSeconds, where)
 	}
 }
