@@ -19,7 +19,7 @@ var heldEarlier = regexp.MustCompile(`:bool offset (\w+)`)
 func (r rule) wait(rules []rule) string {
 	for _, other := range rules {
 		if other.Labels["alert"] == r.Alert {
-			return strings.Trim(other.Expr, "vector()") + "m within 1h"
+			return strings.Trim(other.Expr, "vector()") + " minutes of harm in one hour"
 		}
 	}
 	if offset := heldEarlier.FindStringSubmatch(r.Expr); offset != nil {

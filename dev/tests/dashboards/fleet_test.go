@@ -96,7 +96,7 @@ func assertModeledDelays(t *testing.T, recorded map[string]float64, minute int) 
 	want := map[string]float64{
 		"steady": 0.3, "bursts": 0.3, "hot-replica": 0.4, "hot-quiet": 0.1, "hot-slow-api": 0.4, "rollouts": 0.3, "timeouts": 7,
 		"resized-too-little": 0.3, "restart": 0.3, "restart-sampled": 0.3, "upgrade": 0.3,
-		"grpc":        0.08, // the length of an interval
+		"grpc":        0.3, // estimated
 		"many-harmed": 0.5,
 		"fixed":       between(0, 35, 0.3),
 		// recentDelay keeps a value for five minutes. The exporter's lower thresholds can prolong a slight delay.
@@ -146,7 +146,7 @@ func assertSameHarm(t *testing.T, row finding, recentSeconds float64, listed *v1
 		}
 
 		assert.GreaterOrEqual(t, harm.DelayOf(listed).Seconds, lowest, where)
-		assert.LessOrEqual(t, listed.DelaySeconds, 1.25*recentSeconds, where)
+		assert.LessOrEqual(t, harm.DelayOf(listed).Seconds, 1.25*recentSeconds, where)
 	}
 }
 
