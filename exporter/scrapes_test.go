@@ -65,7 +65,7 @@ func TestHarmToANodesServiceHasItsNodeAndName(t *testing.T) {
 	require.NoError(t, err)
 
 	service := sampler.Container{
-		Container: "/agent.service", Settings: &sampler.Settings{},
+		Container: "/agent.service", Settings: &sampler.Settings{}, HasThreshold: true,
 		Verdict: &event.Verdict{Harms: []event.Harm{{Kind: event.HarmOOMKill, Multiple: 1}}},
 	}
 	snapshot := func() *sampler.Snapshot {
@@ -81,4 +81,5 @@ func TestHarmToANodesServiceHasItsNodeAndName(t *testing.T) {
 	}
 
 	assert.Contains(t, text.String(), `kernel_gossip_harm{container="/agent.service",kind="oom_kill",namespace="node-1",pod="",workload="/agent.service",workload_kind="Cgroup"} 1`)
+	assert.Regexp(t, `container_settings_info\{.*namespace="",`, text.String(), "the rules join this series with the counters")
 }

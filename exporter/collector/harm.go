@@ -95,12 +95,11 @@ func newHarm(m *families) update {
 			if c.Settings == nil { // An alert would begin without its team, and then move.
 				continue
 			}
-
-			c = out.asWorkload(c)
-			if c.HasThreshold && c.Group.Gone.IsZero() {
+			if c.HasThreshold && c.Group.Gone.IsZero() { // The rules join this series with the container's counters.
 				out.addForWorkload(c, settings, 1, c.Settings.Budget, strconv.FormatBool(c.Settings.LatencySensitive))
 			}
 
+			c = out.asWorkload(c)
 			if c.LostTime != nil && c.Group.Gone.IsZero() {
 				out.addLostTime(c, lost)
 			}

@@ -57,6 +57,7 @@ func readAllTexts(t *testing.T, files []string, clusterLabel string) map[string]
 
 		set("cpu_limit_to_raise_cores", 0.9, low.verdictLabels())
 		set("cpu_recommended_limit_cores", 0.9, low.labels())
+		set("container_settings_info", 1, low.verdictLabels("budget", "0.01"))
 		set("cpu_limit_cores", 0.5, low.labels())
 		set("cpu_reported_cores", 0.1, low.labels())
 		set("cpu_periods_total", 10*now.Seconds(), low.labels())

@@ -60,7 +60,7 @@ func TestTheGuidesObjective(t *testing.T) {
 		{[]inputSeries{runs("web-0")}, 0},
 		{incident(600), oneReplica},
 		{incident(0), oneReplica},
-		{append(incident(600), runs("web-1"), runs("web-2"), runs("web-3")), oneReplica / 4},
+		{append(incident(600), runs("web-1")), oneReplica / 2},
 		{[]inputSeries{runs("web-0"), of("harm", "web-0", `kind="delay"`, "_x600 9x19 stale")}, 2 * oneReplica},
 	} {
 		group := testGroup{Interval: "1m", Series: c.series}
