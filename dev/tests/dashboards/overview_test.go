@@ -99,5 +99,5 @@ func TestOverviewListsAServiceWithItsWorkloadsLabels(t *testing.T) {
 
 	harmed, rows := readOverview(t, player, player.End())
 	assert.Equal(t, 1, harmed)
-	assert.Equal(t, []finding{{workload: path, harm: "delay", now: 4, peak: 4, latency: 0.2, setTo: 1100}}, rows)
+	assert.Equal(t, []finding{{workload: path, harm: "delay", now: 4, peak: 4, latency: 0.2, evidence: "requests_delayed", setTo: 1100}}, rows)
 }

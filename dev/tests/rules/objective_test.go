@@ -31,7 +31,7 @@ func errorRatio(t *testing.T, window string) string {
 }
 
 // Each case lasts two days. Its incident begins after ten hours, and delays half of one replica's requests for 20 minutes.
-// Sloth's ratio for the whole period is the mean of the five-minute ratios.
+// Sloth's ratio for the whole period is the mean of the five-minute ratios. Its alerts also use longer windows, such as a day.
 func TestTheGuidesObjective(t *testing.T) {
 	const (
 		minutes    = 2 * 24 * 60
@@ -63,12 +63,10 @@ func TestTheGuidesObjective(t *testing.T) {
 		{append(incident(600), runs("web-1")), oneReplica / 2},
 		{[]inputSeries{runs("web-0"), of("harm", "web-0", `kind="delay"`, "_x600 9x19 stale")}, 2 * oneReplica},
 	} {
-		group := testGroup{Interval: "1m", Series: c.series}
-		for _, ratio := range []string{period, errorRatio(t, "2d")} {
-			isClose := fmt.Sprintf("abs(sum(%s) - %g) <= bool %g", ratio, c.want, 0.15*c.want)
-			group.Queries = append(group.Queries, queryTest{isClose, fmt.Sprint(minutes, "m"), []expectedSample{{"{}", 1}}})
+		isNear := func(ratio string, want float64, at string) queryTest {
+			return queryTest{fmt.Sprintf("abs(sum(%s) - %g) <= bool %g", ratio, want, 0.15*want), at, []expectedSample{{"{}", 1}}}
 		}
-		tests = append(tests, group)
+		tests = append(tests, testGroup{"1m", c.series, []queryTest{isNear(period, c.want, "2d"), isNear(errorRatio(t, "1d"), 2*c.want, "1d")}})
 	}
 
 	rules := filepath.Join(t.TempDir(), "sloth.yml")
