@@ -34,14 +34,17 @@ type site struct {
 // completeRecommendation writes the text and the command of an offer into r.
 func (x *site) completeRecommendation(r *v1alpha1.Recommendation, o offer) {
 	r.StayGuaranteed = o.guaranteed
+	manualSteps := x.explainManualChange(o.Change)
 	if o.resize.Command != "" {
 		r.Command = o.resize.Command
 		r.Effect = o.resize.Effect
+		if manualSteps != "" {
+			o.resize.Warnings = append(o.resize.Warnings, "The resize lasts only until the pod is replaced. "+manualSteps)
+		}
 		addWarnings(r, o.Notes, o.resize.Warnings...)
 		return
 	}
 
-	manualSteps := x.explainManualChange(o.Change)
 	if manualSteps != "" { // There is no command that could be uncertain.
 		o.Referral = ""
 		o.Unchecked = ""

@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	appsv1 "k8s.io/api/apps/v1"
 	autoscalingv1 "k8s.io/api/autoscaling/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -152,6 +153,10 @@ func (c *trial) setUp(hasPolicies bool) {
 		c.choosePolicy()
 	}
 	c.create(t, api)
+	if daemonSet, isDaemonSet := c.object.(*appsv1.DaemonSet); isDaemonSet { // Only its status has the number of pods.
+		daemonSet.Status.DesiredNumberScheduled = int32(c.replicas)
+		require.NoError(t, api.Status().Update(t.Context(), daemonSet))
+	}
 	c.original = *c.template.DeepCopy()
 	if c.autoscaled {
 		c.addAutoscaler()
