@@ -51,7 +51,7 @@ func playRules(t *testing.T, end time.Duration, expose func(*simulation)) *simul
 func TestReadmeQueryAndAlert(t *testing.T) {
 	const heading, end = "Who is harmed?", 25 * minute
 	s := playRules(t, end, func(s *simulation) {
-		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
+		s.scrape(replica{kind: "Deployment", workload: "web", pod: "web-0", container: "server", serves: true, harms: []modeledHarm{requestsDelayed}}, minute)
 		s.scrape(replica{kind: "Deployment", workload: "calm", pod: "calm-0", serves: true}, minute)
 	})
 
