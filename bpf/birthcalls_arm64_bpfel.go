@@ -92,7 +92,7 @@ type birthCallsTally struct {
 	Begin   uint64
 	Daemons uint64
 	Daemon  uint64
-	Calls   [508]struct {
+	Calls   [496]struct {
 		_     structs.HostLayout
 		N     uint32
 		First uint32
@@ -106,12 +106,10 @@ const (
 	birthCallsMapBirths               = "births"
 	birthCallsMapCounts               = "counts"
 	birthCallsMapCpuStates            = "cpu_states"
-	birthCallsMapIndexes              = "indexes"
 	birthCallsMapLosses               = "losses"
 	birthCallsMapMarks                = "marks"
 	birthCallsMapProcesses            = "processes"
 	birthCallsMapRelayed              = "relayed"
-	birthCallsMapUnused               = "unused"
 	birthCallsProgSysEnter            = "sys_enter"
 	birthCallsProgSysEnterEmpty       = "sys_enter_empty"
 	birthCallsProgSysEnterKprobe      = "sys_enter_kprobe"
@@ -120,16 +118,14 @@ const (
 	birthCallsProgSysExitEmpty        = "sys_exit_empty"
 	birthCallsProgSysExitKprobe       = "sys_exit_kprobe"
 	birthCallsProgSysExitRaw          = "sys_exit_raw"
-	birthCallsVarForgotten            = "forgotten"
+	birthCallsVarCountsFull           = "counts_full"
 	birthCallsVarHow                  = "how"
-	birthCallsVarIndexesGiven         = "indexes_given"
-	birthCallsVarNoneLeft             = "none_left"
+	birthCallsVarNoTally              = "no_tally"
 	birthCallsVarSysEnterKprobeNumber = "sys_enter_kprobe_number"
 	birthCallsVarSysEnterNumber       = "sys_enter_number"
 	birthCallsVarSysEnterRawNumber    = "sys_enter_raw_number"
 	birthCallsVarUnusedCall           = "unused_call"
 	birthCallsVarUnusedNetlink        = "unused_netlink"
-	birthCallsVarUnusedTally          = "unused_tally"
 )
 
 // loadBirthCalls returns the embedded CollectionSpec for birthCalls.
@@ -191,28 +187,24 @@ type birthCallsMapSpecs struct {
 	Births    *ebpf.MapSpec `ebpf:"births"`
 	Counts    *ebpf.MapSpec `ebpf:"counts"`
 	CpuStates *ebpf.MapSpec `ebpf:"cpu_states"`
-	Indexes   *ebpf.MapSpec `ebpf:"indexes"`
 	Losses    *ebpf.MapSpec `ebpf:"losses"`
 	Marks     *ebpf.MapSpec `ebpf:"marks"`
 	Processes *ebpf.MapSpec `ebpf:"processes"`
 	Relayed   *ebpf.MapSpec `ebpf:"relayed"`
-	Unused    *ebpf.MapSpec `ebpf:"unused"`
 }
 
 // birthCallsVariableSpecs contains global variables before they are loaded into the kernel.
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type birthCallsVariableSpecs struct {
-	Forgotten            *ebpf.VariableSpec `ebpf:"forgotten"`
+	CountsFull           *ebpf.VariableSpec `ebpf:"counts_full"`
 	How                  *ebpf.VariableSpec `ebpf:"how"`
-	IndexesGiven         *ebpf.VariableSpec `ebpf:"indexes_given"`
-	NoneLeft             *ebpf.VariableSpec `ebpf:"none_left"`
+	NoTally              *ebpf.VariableSpec `ebpf:"no_tally"`
 	SysEnterKprobeNumber *ebpf.VariableSpec `ebpf:"sys_enter_kprobe_number"`
 	SysEnterNumber       *ebpf.VariableSpec `ebpf:"sys_enter_number"`
 	SysEnterRawNumber    *ebpf.VariableSpec `ebpf:"sys_enter_raw_number"`
 	UnusedCall           *ebpf.VariableSpec `ebpf:"unused_call"`
 	UnusedNetlink        *ebpf.VariableSpec `ebpf:"unused_netlink"`
-	UnusedTally          *ebpf.VariableSpec `ebpf:"unused_tally"`
 }
 
 // birthCallsObjects contains all objects after they have been loaded into the kernel.
@@ -238,12 +230,10 @@ type birthCallsMaps struct {
 	Births    *ebpf.Map `ebpf:"births"`
 	Counts    *ebpf.Map `ebpf:"counts"`
 	CpuStates *ebpf.Map `ebpf:"cpu_states"`
-	Indexes   *ebpf.Map `ebpf:"indexes"`
 	Losses    *ebpf.Map `ebpf:"losses"`
 	Marks     *ebpf.Map `ebpf:"marks"`
 	Processes *ebpf.Map `ebpf:"processes"`
 	Relayed   *ebpf.Map `ebpf:"relayed"`
-	Unused    *ebpf.Map `ebpf:"unused"`
 }
 
 func (m *birthCallsMaps) Close() error {
@@ -251,12 +241,10 @@ func (m *birthCallsMaps) Close() error {
 		m.Births,
 		m.Counts,
 		m.CpuStates,
-		m.Indexes,
 		m.Losses,
 		m.Marks,
 		m.Processes,
 		m.Relayed,
-		m.Unused,
 	)
 }
 
@@ -264,16 +252,14 @@ func (m *birthCallsMaps) Close() error {
 //
 // It can be passed to loadBirthCallsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type birthCallsVariables struct {
-	Forgotten            *ebpf.Variable `ebpf:"forgotten"`
+	CountsFull           *ebpf.Variable `ebpf:"counts_full"`
 	How                  *ebpf.Variable `ebpf:"how"`
-	IndexesGiven         *ebpf.Variable `ebpf:"indexes_given"`
-	NoneLeft             *ebpf.Variable `ebpf:"none_left"`
+	NoTally              *ebpf.Variable `ebpf:"no_tally"`
 	SysEnterKprobeNumber *ebpf.Variable `ebpf:"sys_enter_kprobe_number"`
 	SysEnterNumber       *ebpf.Variable `ebpf:"sys_enter_number"`
 	SysEnterRawNumber    *ebpf.Variable `ebpf:"sys_enter_raw_number"`
 	UnusedCall           *ebpf.Variable `ebpf:"unused_call"`
 	UnusedNetlink        *ebpf.Variable `ebpf:"unused_netlink"`
-	UnusedTally          *ebpf.Variable `ebpf:"unused_tally"`
 }
 
 // birthCallsPrograms contains all programs after they have been loaded into the kernel.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/cilium/ebpf"
@@ -54,8 +55,13 @@ type pauses struct {
 }
 
 // Watch pauses probes whose programs take too long, and resumes them after a while. Each pause of a
-// probe is twice as long as its previous pause, up to an hour. Watch runs until ctx ends.
+// probe is twice as long as its previous pause, up to an hour. Watch also enlarges the map of ProbeDemand
+// (see Config.LimitedGroups). It runs until ctx ends.
 func (t *Tracer) Watch(ctx context.Context) error {
+	var enlarging sync.WaitGroup
+	defer enlarging.Wait()
+	enlarging.Go(func() { t.keepSparePages(ctx) })
+
 	b := &breaker{maxRun: t.maxRun, pause: firstPause}
 	return t.watch(ctx, b, time.Second)
 }

@@ -105,6 +105,7 @@ const (
 	demandVarNoneLeft               = "none_left"
 	demandVarSchedStatRuntimeNumber = "sched_stat_runtime_number"
 	demandVarUnlimited              = "unlimited"
+	demandVarUnusedDemand           = "unused_demand"
 )
 
 // loadDemand returns the embedded CollectionSpec for demand.
@@ -174,6 +175,7 @@ type demandVariableSpecs struct {
 	NoneLeft               *ebpf.VariableSpec `ebpf:"none_left"`
 	SchedStatRuntimeNumber *ebpf.VariableSpec `ebpf:"sched_stat_runtime_number"`
 	Unlimited              *ebpf.VariableSpec `ebpf:"unlimited"`
+	UnusedDemand           *ebpf.VariableSpec `ebpf:"unused_demand"`
 }
 
 // demandObjects contains all objects after they have been loaded into the kernel.
@@ -226,6 +228,7 @@ type demandVariables struct {
 	NoneLeft               *ebpf.Variable `ebpf:"none_left"`
 	SchedStatRuntimeNumber *ebpf.Variable `ebpf:"sched_stat_runtime_number"`
 	Unlimited              *ebpf.Variable `ebpf:"unlimited"`
+	UnusedDemand           *ebpf.Variable `ebpf:"unused_demand"`
 }
 
 // demandPrograms contains all programs after they have been loaded into the kernel.

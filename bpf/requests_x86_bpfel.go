@@ -234,7 +234,9 @@ const (
 	requestsMapPlaces                 = "places"
 	requestsMapRequests               = "requests"
 	requestsMapThreads                = "threads"
+	requestsMapThreadsExtension       = "threads_extension"
 	requestsMapUnixConns              = "unix_conns"
+	requestsMapUnixConnsExtension     = "unix_conns_extension"
 	requestsProgInetSockSetState      = "inet_sock_set_state"
 	requestsProgNetDevQueue           = "net_dev_queue"
 	requestsProgSchedProcessFree      = "sched_process_free"
@@ -318,16 +320,18 @@ type requestsProgramSpecs struct {
 //
 // It can be passed ebpf.CollectionSpec.Assign.
 type requestsMapSpecs struct {
-	Conns     *ebpf.MapSpec `ebpf:"conns"`
-	CpuStates *ebpf.MapSpec `ebpf:"cpu_states"`
-	Followed  *ebpf.MapSpec `ebpf:"followed"`
-	Lost      *ebpf.MapSpec `ebpf:"lost"`
-	NonTcp    *ebpf.MapSpec `ebpf:"non_tcp"`
-	Pending   *ebpf.MapSpec `ebpf:"pending"`
-	Places    *ebpf.MapSpec `ebpf:"places"`
-	Requests  *ebpf.MapSpec `ebpf:"requests"`
-	Threads   *ebpf.MapSpec `ebpf:"threads"`
-	UnixConns *ebpf.MapSpec `ebpf:"unix_conns"`
+	Conns              *ebpf.MapSpec `ebpf:"conns"`
+	CpuStates          *ebpf.MapSpec `ebpf:"cpu_states"`
+	Followed           *ebpf.MapSpec `ebpf:"followed"`
+	Lost               *ebpf.MapSpec `ebpf:"lost"`
+	NonTcp             *ebpf.MapSpec `ebpf:"non_tcp"`
+	Pending            *ebpf.MapSpec `ebpf:"pending"`
+	Places             *ebpf.MapSpec `ebpf:"places"`
+	Requests           *ebpf.MapSpec `ebpf:"requests"`
+	Threads            *ebpf.MapSpec `ebpf:"threads"`
+	ThreadsExtension   *ebpf.MapSpec `ebpf:"threads_extension"`
+	UnixConns          *ebpf.MapSpec `ebpf:"unix_conns"`
+	UnixConnsExtension *ebpf.MapSpec `ebpf:"unix_conns_extension"`
 }
 
 // requestsVariableSpecs contains global variables before they are loaded into the kernel.
@@ -375,16 +379,18 @@ func (o *requestsObjects) Close() error {
 //
 // It can be passed to loadRequestsObjects or ebpf.CollectionSpec.LoadAndAssign.
 type requestsMaps struct {
-	Conns     *ebpf.Map `ebpf:"conns"`
-	CpuStates *ebpf.Map `ebpf:"cpu_states"`
-	Followed  *ebpf.Map `ebpf:"followed"`
-	Lost      *ebpf.Map `ebpf:"lost"`
-	NonTcp    *ebpf.Map `ebpf:"non_tcp"`
-	Pending   *ebpf.Map `ebpf:"pending"`
-	Places    *ebpf.Map `ebpf:"places"`
-	Requests  *ebpf.Map `ebpf:"requests"`
-	Threads   *ebpf.Map `ebpf:"threads"`
-	UnixConns *ebpf.Map `ebpf:"unix_conns"`
+	Conns              *ebpf.Map `ebpf:"conns"`
+	CpuStates          *ebpf.Map `ebpf:"cpu_states"`
+	Followed           *ebpf.Map `ebpf:"followed"`
+	Lost               *ebpf.Map `ebpf:"lost"`
+	NonTcp             *ebpf.Map `ebpf:"non_tcp"`
+	Pending            *ebpf.Map `ebpf:"pending"`
+	Places             *ebpf.Map `ebpf:"places"`
+	Requests           *ebpf.Map `ebpf:"requests"`
+	Threads            *ebpf.Map `ebpf:"threads"`
+	ThreadsExtension   *ebpf.Map `ebpf:"threads_extension"`
+	UnixConns          *ebpf.Map `ebpf:"unix_conns"`
+	UnixConnsExtension *ebpf.Map `ebpf:"unix_conns_extension"`
 }
 
 func (m *requestsMaps) Close() error {
@@ -398,7 +404,9 @@ func (m *requestsMaps) Close() error {
 		m.Places,
 		m.Requests,
 		m.Threads,
+		m.ThreadsExtension,
 		m.UnixConns,
+		m.UnixConnsExtension,
 	)
 }
 

@@ -115,6 +115,24 @@ func FindMounts(root, procfs string) (Mounts, error) {
 	return m, nil
 }
 
+// CountAll returns the number of cgroups in the cpu controller's hierarchy, including those that are hidden from this
+// process. It may include recently removed cgroups.
+func CountAll(procfs string) (int, error) {
+	path := filepath.Join(procfs, "cgroups")
+	table, err := os.ReadFile(path)
+	if err != nil {
+		return 0, err
+	}
+
+	for line := range strings.Lines(string(table)) {
+		var hierarchy, cgroups int
+		if _, err := fmt.Sscanf(line, "cpu %d %d", &hierarchy, &cgroups); err == nil {
+			return cgroups, nil
+		}
+	}
+	return 0, fmt.Errorf("%s does not list the cpu controller", path)
+}
+
 func readMountinfo(procfs string) ([]Mount, error) {
 	f, err := os.Open(filepath.Join(procfs, "self/mountinfo"))
 	if err != nil {

@@ -2,6 +2,7 @@ package cgroup
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -140,4 +141,21 @@ func FuzzMountinfo(f *testing.F) {
 		assert.NotEmpty(t, m.CPU)
 		assert.True(t, m.Version == 2 || m.CPUAcct != "")
 	})
+}
+
+func TestCountAll(t *testing.T) {
+	const others = "#subsys_name\thierarchy\tnum_cgroups\tenabled\ncpuset\t3\t7\t1\ncpuacct\t2\t9\t1\n"
+	procfs := t.TempDir()
+	write := func(table string) {
+		require.NoError(t, os.WriteFile(filepath.Join(procfs, "cgroups"), []byte(table), 0o600))
+	}
+
+	write(others + "cpu\t1\t280\t1\n")
+	n, err := CountAll(procfs)
+	require.NoError(t, err)
+	assert.Equal(t, 280, n)
+
+	write(others)
+	_, err = CountAll(procfs)
+	assert.ErrorContains(t, err, "does not list the cpu controller")
 }
