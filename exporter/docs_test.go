@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/kernel-gossip/kernel-gossip/exporter/collector"
+	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/reported"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
@@ -46,7 +47,7 @@ func metricsTable(t *testing.T) string {
 	require.NoError(t, err)
 	sender, err := whisper.NewSender(whisper.SenderConfig{URL: "http://localhost"})
 	require.NoError(t, err)
-	others, err := markdown.Metrics("", []prometheus.Collector{kubelet, sender, newLastScrape(), versioncollector.NewCollector("kernel_gossip_exporter")})
+	others, err := markdown.Metrics("", []prometheus.Collector{kubelet, sender, newLastScrape(), record.New("").NewSizeMetric(), versioncollector.NewCollector("kernel_gossip_exporter")})
 	require.NoError(t, err)
 	for _, row := range others {
 		rows = append(rows, append(row, "–", ""))

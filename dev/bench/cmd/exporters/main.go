@@ -14,8 +14,9 @@
 //
 // CPU time and memory come from each program's cgroup. Each program runs from a new copy, so that its cgroup is charged
 // for the executable ("files"). The memory is the mean of a phase's last minute, and the steady peak includes the start.
-// The exporter's records keep growing until they cover 30 minutes. The probes' run time is estimated from samples, and
-// excludes the kernel's cost of calling the programs.
+// The exporter's records keep growing until they cover 30 minutes, so the last column adds the size that they would still gain
+// at their rate of growth. The probes' run time is estimated from samples, and excludes the kernel's cost of
+// calling the programs.
 //
 // Run a comparison with -baseline in both orders, because the second probes profit from warm caches.
 package main
@@ -37,6 +38,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/bench/performance"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/throttled"
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 const (
@@ -80,6 +82,7 @@ type rival struct {
 	url     string
 	command []string
 	group   *throttled.Group
+	started time.Time
 }
 
 // start runs a copy of the program in its cgroup.
@@ -94,6 +97,7 @@ func (r *rival) start(dir string) error {
 	}
 	cmd := exec.Command(copied, r.command[1:]...)
 	cmd.Stderr, cmd.Env = os.Stderr, os.Environ()
+	r.started = time.Now()
 	return r.group.Run(cmd)
 }
 
@@ -269,12 +273,21 @@ func scrapeAll(ctx context.Context, rs []*rival, results []result, end time.Time
 		seconds := last.At.Sub(first.At).Seconds()
 		results[i].Cores = (last.CPU - first.CPU).Seconds() / seconds
 		results[i].Probes = (last.Values[runSeconds] - first.Values[runSeconds]) / seconds
+		results[i].Growth = remainingGrowth(last.Values[recordBytes], last.At.Sub(rs[i].started))
 		results[i].Scrape = median(all)
 	}
 	return nil
 }
 
+// remainingGrowth returns the bytes that records of a given size and age gain until they are full. The memory is a
+// mean over the last window, so the growth counts from the middle of that window.
+func remainingGrowth(bytes float64, age time.Duration) int64 {
+	remaining := max(0, event.RecordKept-age+window/2)
+	return int64(bytes * remaining.Seconds() / age.Seconds())
+}
+
 const (
+	recordBytes   = "kernel_gossip_exporter_record_bytes"
 	runSeconds    = "kernel_gossip_exporter_bpf_run_seconds_total"
 	reportedCores = "kernel_gossip_cpu_reported_cores"
 )

@@ -138,9 +138,12 @@ type result struct {
 	Cores       float64
 	Probes      float64 // cores that BPF programs used in the context of other processes
 	Usage       usage   // the mean memory at the end of the phase
+	Growth      int64   // the bytes that the exporter's records would still gain
 	Peak        int64   // the most bytes that were charged
 	Scrape      scrape  // the scrape with the median duration
 }
+
+func (r result) fullMiB() float64 { return mib(r.Usage.Charged + r.Growth) }
 
 // median returns the scrape with the median duration.
 func median(scrapes []scrape) scrape {
@@ -150,20 +153,21 @@ func median(scrapes []scrape) scrape {
 
 func table(results []result) string {
 	var b strings.Builder
-	b.WriteString("| load | | CPU, % of a core | charged to its cgroup, MiB | anonymous + files + kernel | peak, MiB | scrape, ms | series | kB |\n" +
-		"|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| load | | CPU, % of a core | charged to its cgroup, MiB | anonymous + files + kernel | peak, MiB | scrape, ms | series | kB | with full records, MiB |\n" +
+		"|---|---|---|---|---|---|---|---|---|---|\n")
 	var exporter result
 	for _, r := range results {
-		fmt.Fprintf(&b, "| %s | %s | %.2f%s | %.1f | %.1f + %.1f + %.1f | %.1f | %.1f | %d | %.0f |\n", r.Phase, r.Name,
+		fmt.Fprintf(&b, "| %s | %s | %.2f%s | %.1f | %.1f + %.1f + %.1f | %.1f | %.1f | %d | %.0f | %.1f |\n", r.Phase, r.Name,
 			100*r.Cores, probes(r.Probes), mib(r.Usage.Charged), mib(r.Usage.Anonymous), mib(r.Usage.File), mib(r.Usage.Kernel()), mib(r.Peak),
-			float64(r.Scrape.Took.Microseconds())/1000, r.Scrape.Series, float64(r.Scrape.Bytes)/1000)
+			float64(r.Scrape.Took.Microseconds())/1000, r.Scrape.Series, float64(r.Scrape.Bytes)/1000, r.fullMiB())
 
 		switch r.Name {
 		case exporterName:
 			exporter = r
 		case cAdvisorName:
-			fmt.Fprintf(&b, "| %s | **ratio to cAdvisor** | **%.2f** | **%.2f** | | **%.2f** | | | |\n", r.Phase,
-				(exporter.Cores+exporter.Probes)/r.Cores, mib(exporter.Usage.Charged)/mib(r.Usage.Charged), mib(exporter.Peak)/mib(r.Peak))
+			fmt.Fprintf(&b, "| %s | **ratio to cAdvisor** | **%.2f** | **%.2f** | | **%.2f** | | | | **%.2f** |\n", r.Phase,
+				(exporter.Cores+exporter.Probes)/r.Cores, mib(exporter.Usage.Charged)/mib(r.Usage.Charged), mib(exporter.Peak)/mib(r.Peak),
+				exporter.fullMiB()/r.fullMiB())
 		}
 	}
 	return b.String()
