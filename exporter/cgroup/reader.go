@@ -334,6 +334,10 @@ func (s *fileSet) openFile(kind fileKind) (int, error) {
 		defer s.closeDirs()
 	}
 
+	if kind >= fileNestedStat && hasNoSubdirectory(dir) { // A failed open would cost more, and leave a negative dentry.
+		return -1, errAbsent
+	}
+
 	fd, err := openat(dir, name, unix.O_RDONLY|unix.O_CLOEXEC)
 	switch {
 	case errors.Is(err, unix.ENOENT):
@@ -348,6 +352,12 @@ func (s *fileSet) openFile(kind fileKind) (int, error) {
 	}
 
 	return fd, os.NewSyscallError("open", err)
+}
+
+// hasNoSubdirectory reports whether a directory's link count is 2. kernfs maintains that count.
+func hasNoSubdirectory(dir int) bool {
+	var st unix.Stat_t
+	return unix.Fstat(dir, &st) == nil && st.Nlink == 2
 }
 
 // openDir returns the cgroup's directory in a hierarchy. When it opens the directory in the cpu

@@ -73,7 +73,7 @@ func (s *Sampler) addThrottledIntervals(periods map[uint64][]trace.Period) {
 func (s *Sampler) setDelayLowerBounds() {
 	attached := s.isAttached(bpf.ProbeDemand)
 	intervalsByPodUID := map[string]delay.Intervals{}
-	for _, st := range s.groups {
+	for _, st := range s.active {
 		d := &st.delay
 		if !attached || !st.out.Group.Gone.IsZero() {
 			*d = delayState{}
@@ -91,7 +91,7 @@ func (s *Sampler) setDelayLowerBounds() {
 		}
 	}
 
-	for _, st := range s.groups {
+	for _, st := range s.active {
 		if st.delay.observedSince > 0 && st.shown && !st.isHiddenPod(s.shownPods) {
 			s.setDelayLowerBound(st, intervalsByPodUID[st.out.Group.PodUID])
 		}

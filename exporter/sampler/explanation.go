@@ -13,7 +13,7 @@ type explanation struct {
 // explainThrottling sets Container.RareRequestDelaySeconds and Container.ThrottlingExplained. An explanation stays
 // during a pause in the throttling, because findings outlast such a pause too.
 func (s *Sampler) explainThrottling() {
-	for _, st := range s.groups {
+	for _, st := range s.active {
 		out := &st.out
 		e := &st.explanation
 		switch {

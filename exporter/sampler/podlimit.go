@@ -51,6 +51,7 @@ func (s *Sampler) linkPods(groups []cgroup.Group) []*state {
 		}
 	}
 
+	s.active = slices.DeleteFunc(append(s.active[:0], order...), func(st *state) bool { return st.ended })
 	s.order = order
 	return order
 }

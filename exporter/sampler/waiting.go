@@ -32,7 +32,7 @@ type recentWaits struct {
 // judgeWaits decides for each container whether its waiting for a CPU is harmless.
 func (s *Sampler) judgeWaits() {
 	canTraceRequests := s.isAttached(bpf.ProbeRequests)
-	for _, st := range s.groups {
+	for _, st := range s.active {
 		c := &st.out
 		if c.Trailing != nil && c.Trailing.Window > 0 {
 			st.recentWaits.add(c.WaitedForGroups, s.elapsed)
