@@ -35,7 +35,7 @@ func TestSecurityEventsOfARealProcess(t *testing.T) {
 	t.Setenv(tracingVariable, tracer)
 	received, flags := listenFor[event.SecurityEvent](t, event.TypeSecurityEvent)
 	tracing, quiet := newGroup(t, "tracing"), newGroup(t, "quiet")
-	e := startExporter(t, append(flags, "--collector.security")...)
+	e := startExporter(t, append(flags, "--profile=production", "--collector.security")...)
 	one, none := tracing.child("container:3"), quiet.child("container:0")
 	for _, c := range []*child{one, none} {
 		c.begin()
