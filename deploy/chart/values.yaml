@@ -119,7 +119,7 @@ exporter:
   # docs/overhead.md says when to raise these values.
   # There is no CPU limit, because a throttled exporter would miss data.
   resources:
-    requests: {cpu: 50m, memory: 176Mi}
+    requests: {cpu: 50m, memory: 128Mi}
     limits: {memory: 384Mi}
   # GOMEMLIMIT, such as 128MiB. If it is empty, the exporter uses half of its container's memory limit, which must
   # also cover the BPF maps.

@@ -81,7 +81,7 @@ spec:
               memory: 384Mi
             requests:
               cpu: 50m
-              memory: 176Mi
+              memory: 128Mi
           securityContext:
             # The exporter runs as root because Kubernetes gives added capabilities only to root.
             runAsUser: 0
