@@ -138,6 +138,7 @@ func TestAlertValues(t *testing.T) {
 		want := slices.DeleteFunc(alertsOf(rulesOf(t, chosen)), func(r rule) bool { return r.Alert == c.disabled })
 		for i, r := range want {
 			r.Labels["team"] = "(cluster)" // clusterLabel must not rename this text
+			want[i].Expr = strings.ReplaceAll(r.Expr, ", team)", ")")
 			if r.Alert == c.overridden {
 				r.Labels["severity"] = "page"
 				if r.For != "" {
