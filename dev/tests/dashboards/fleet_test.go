@@ -182,10 +182,10 @@ func TestAllViewsAgreeAboutAFleet(t *testing.T) {
 		assert.False(t, harm.Matters(list["one-burst"]), minute)
 	}
 
-	// The bursts do harm in fewer than 15 minutes of the hour.
+	// The bursts do harm in fewer than 15 minutes of the hour, but those minutes are severe.
 	harmed := []string{
 		"steady", "grpc", "hot-replica", "hot-quiet", "hot-slow-api", "resized-too-little", "fixed", "saturated-peak",
-		"rollouts", "restart", "restart-sampled", "many-harmed", "timeouts",
+		"rollouts", "restart", "restart-sampled", "many-harmed", "timeouts", "bursts",
 	}
 	assert.ElementsMatch(t, harmed, slices.Collect(maps.Keys(f.query(warnedMinutes, fleetMinutes))))
 }
