@@ -27,28 +27,36 @@ func Decode(body []byte, source Source, now time.Time, ahead time.Duration) ([]S
 
 	signals := make([]Signal, len(items))
 	for i, item := range items {
-		s := &signals[i]
-		s.Source = source
-		wrapper, err := s.decodeEvent(item)
-		if err == nil {
-			s.shiftTimestamps(-ahead)
-			if !IsWorkload(s.WorkloadKind, s.WorkloadName) { // The pod still gets its finding.
-				s.WorkloadKind = ""
-				s.WorkloadName = ""
-			}
-			err = s.Validate(now)
+		signals[i], err = decodeSignal(item, source, now, ahead)
+		if err != nil && isArray {
+			err = At(indexPath(i), err)
 		}
-
 		if err != nil {
-			err = At(wrapper, err)
-			if isArray {
-				err = At(indexPath(i), err)
-			}
 			return nil, err
 		}
 	}
 
 	return signals, nil
+}
+
+// decodeSignal reads and validates one event.
+func decodeSignal(item []byte, source Source, now time.Time, ahead time.Duration) (Signal, error) {
+	s := Signal{Source: source}
+	wrapper, err := s.decodeEvent(item)
+	if err != nil {
+		return s, At(wrapper, err)
+	}
+
+	s.shiftTimestamps(-ahead)
+	if !IsWorkload(s.WorkloadKind, s.WorkloadName) { // The pod still gets its finding.
+		s.WorkloadKind = ""
+		s.WorkloadName = ""
+	}
+
+	if err := s.Validate(now); err != nil {
+		return s, At(wrapper, err)
+	}
+	return s, nil
 }
 
 // Items returns the elements of a JSON array, which must have 1 to MaxEvents elements. If the body

@@ -2,7 +2,7 @@
 // operator with POST /webhook/pixie or /webhook/ebpf. The exporter encodes these types, and the
 // operator decodes them.
 //
-// A request body is one event or an array of events. An event is either tagged, as in
+// A request body is one event or an array of events, which may be a node's whole [Report]. An event is either tagged, as in
 // {"type":"cpu_throttle", …}, or wrapped, as in {"cpu_throttle":{…}}. Optional numbers are
 // pointers, so that an absent number differs from 0.
 //
@@ -70,6 +70,8 @@ type Head struct {
 	Once bool `json:"once,omitempty"`
 	// EBPFDetection reports that the values come from eBPF, not only from cpu.stat.
 	EBPFDetection bool `json:"ebpf_detection,omitempty"`
+	// Judgment is nil unless an exporter has judged a lasting problem. The operator then copies it, and judges nothing.
+	Judgment *Judgment `json:"judgment,omitempty"`
 }
 
 // MaxCores is the upper bound for all core counts in events. It is the largest CONFIG_NR_CPUS in

@@ -42,6 +42,8 @@ type Signal struct {
 	// EndsAt is when the signal expires if the sender does not repeat it. EndsAt is zero if that
 	// time is unknown.
 	EndsAt time.Time
+	// FromReport reports that the signal is part of a [Report], so that a later report can end it by omission.
+	FromReport bool
 	// FromOwnRules reports that the signal is an alert of kernel-gossip, whose values the exporter has measured.
 	FromOwnRules bool
 	// LatencySensitive reports that the owner has said that somebody waits for the workload.

@@ -11,8 +11,12 @@ type Verdict struct {
 	OfLimit *Impact `json:"of_limit,omitempty"`
 	// Peak is the worst harm that the current limit has done in the last day, or nil.
 	Peak *Impact `json:"peak,omitempty"`
+	// AtPeak is the load in the worst minute of that harm. It is nil if Peak is.
+	AtPeak *PeakLoad `json:"at_peak,omitempty"`
 	// Other is the worst impact with another cause, such as a lack of memory, or nil.
 	Other *Impact `json:"other,omitempty"`
+	// These impacts have one of those causes each, or are nil. The event about that cause carries each as its [Judgment].
+	OfWaiting, OfMemory, OfConnections *Impact `json:"-"`
 
 	// IsEarly reports that the exporter started too recently to know every delay.
 	IsEarly bool `json:"is_early,omitempty"`
@@ -87,4 +91,12 @@ type Impact struct {
 	MaxDelaySeconds           float64 `json:"max_delay_seconds,omitempty" max:"300"`
 	// AgeSeconds is how long ago a peak occurred. Unlike a time, it does not depend on the sender's clock.
 	AgeSeconds float64 `json:"age_seconds,omitempty" max:"604800"`
+}
+
+// PeakLoad is the form in which an event carries the API's type of that name, which describes the fields.
+type PeakLoad struct {
+	ThrottlePercentage     float64  `json:"throttle_percentage" max:"100"`
+	CPUUsageCores          float64  `json:"cpu_usage_cores" max:"8192"`
+	RequestsPerSecond      *float64 `json:"requests_per_second,omitempty" min:"0"`
+	SlowestRequestsSeconds *float64 `json:"slowest_requests_seconds,omitempty" max:"604800"`
 }

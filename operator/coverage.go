@@ -12,10 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
-	poll "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 )
 
-// This file publishes on the operator's Lease which exporters do not cover their nodes, and whether Prometheus is read.
+// This file publishes on the operator's Lease which exporters do not cover their nodes.
 
 const (
 	// minPause is the time between two checks.
@@ -31,9 +30,7 @@ type coveragePublisher struct {
 	// Namespace is the namespace of the Lease.
 	Namespace  string
 	FindFaults func(context.Context) (faults installation.Faults, asked int, err error)
-	// Poller is nil without Prometheus.
-	Poller *poll.Poller
-	Log    *slog.Logger
+	Log        *slog.Logger
 }
 
 // Start implements manager.Runnable.
@@ -75,10 +72,6 @@ func (p coveragePublisher) publishFaults(ctx context.Context, previous, current 
 	}
 
 	annotations := confirmed.Annotate(lease.Annotations)
-	delete(annotations, installation.AnnotationReadsPrometheus)
-	if p.Poller != nil && !p.Poller.HasFailed() {
-		annotations[installation.AnnotationReadsPrometheus] = "true"
-	}
 	if maps.Equal(annotations, lease.Annotations) {
 		return nil
 	}
@@ -88,8 +81,6 @@ func (p coveragePublisher) publishFaults(ctx context.Context, previous, current 
 		return fmt.Errorf("updating the Lease: %w", err)
 	}
 
-	if !maps.Equal(confirmed, published) {
-		p.Log.InfoContext(ctx, "Published the exporters that do not cover their nodes; kubectl gossip -A shows the nodes", "exporters", len(confirmed))
-	}
+	p.Log.InfoContext(ctx, "Published the exporters that do not cover their nodes; kubectl gossip -A shows the nodes", "exporters", len(confirmed))
 	return nil
 }

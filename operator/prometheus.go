@@ -15,7 +15,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -27,7 +26,7 @@ import (
 // prometheusOptions configure reading from Prometheus.
 type prometheusOptions struct {
 	url, httpConfig, cluster, clusterLabel, podUID string
-	window, interval                               time.Duration
+	interval                                       time.Duration
 
 	client  *poll.Client                  // nil without --prometheus.url
 	polling *poll.Poller                  // nil without --prometheus.url
@@ -77,8 +76,6 @@ func addPrometheus(app *kingpin.Application, o *prometheusOptions) {
 		StringVar(&o.cluster)
 	app.Flag("prometheus.cluster-label", `Name of the label that identifies a cluster in a shared store. Default: "cluster".`).
 		StringVar(&o.clusterLabel)
-	app.Flag("prometheus.window", "Time over which the throttling of workloads is averaged.").
-		Default("1h").DurationVar(&o.window)
 	app.Flag("prometheus.interval", "Time between two polls of Prometheus, from 1m to 10m. A longer interval costs fewer queries, and delays findings.").
 		Default("1m").Action(o.checkInterval).DurationVar(&o.interval)
 	app.Flag("pod-uid", "UID of the operator's pod.").
@@ -113,7 +110,7 @@ func (o *prometheusOptions) checkInterval(*kingpin.ParseContext) error {
 
 // newPoller returns the Prometheus poller, or nil if no address is set. pods is nil without a cluster. It
 // also sets o.client and o.polling.
-func (o *prometheusOptions) newPoller(objectStore objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (manager.Runnable, error) {
+func (o *prometheusOptions) newPoller(objectStore objects, pods corev1client.PodsGetter, registry prometheus.Registerer, log *slog.Logger) (*poll.Poller, error) {
 	if o.url == "" {
 		return nil, nil
 	}
@@ -146,9 +143,7 @@ func (o *prometheusOptions) newPoller(objectStore objects, pods corev1client.Pod
 		Client:     o.client,
 		Cluster:    o.cluster,
 		PodUID:     o.podUID,
-		Window:     o.window,
 		Interval:   o.interval,
-		Store:      objectStore,
 		Registerer: registry,
 		Logger:     log,
 		Now:        time.Now,
@@ -163,6 +158,8 @@ func (o *prometheusOptions) newPoller(objectStore objects, pods corev1client.Pod
 			return nil // the operator is starting
 		},
 	})
+
+	objectStore.UseWeeks(o.polling.Week)
 
 	return o.polling, nil
 }

@@ -70,7 +70,7 @@ Reference: https://github.com/kernel-gossip/kernel-gossip/blob/main/docs/kubectl
 	o.addKubectlFlags(root)
 	f := root.PersistentFlags()
 	f.BoolVarP(&o.all, "all-namespaces", "A", false, "Look in all namespaces.")
-	f.StringVar(&o.cluster.Prometheus.URL, "prometheus-url", "", "URL of Prometheus or a compatible server, such as http://localhost:9090. Used for workloads without a finding.")
+	f.StringVar(&o.cluster.Prometheus.URL, "prometheus-url", "", "URL of Prometheus or a compatible server, such as http://localhost:9090. Used by --from prometheus, and if the kubelets can't be read.")
 	f.Func("prometheus-service", "Service of Prometheus, as `NAMESPACE/NAME:PORT[/PATH]`, to query through the API server instead of --prometheus-url.", o.setPrometheusService)
 	f.StringVar(&o.cluster.Prometheus.HTTPConfig, "prometheus-http-config", "", "File with a token, a CA and headers for --prometheus-url, in the format of Prometheus's http_config.")
 	f.StringVar(&o.cluster.Prometheus.Cluster, "prometheus-cluster", "", "Value of the cluster label. Required if Prometheus has the series of several clusters.")
@@ -98,7 +98,7 @@ func (o *options) listCommand() *cobra.Command {
   kubectl gossip list -A
 
   # List the workloads with the largest unused CPU requests
-  kubectl gossip list -A --sort cost --prometheus-url http://localhost:9090`,
+  kubectl gossip list -A --sort cost`,
 		Args: cobra.NoArgs,
 		RunE: o.runner("list"),
 	}

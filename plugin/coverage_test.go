@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -42,8 +41,7 @@ type withParts struct {
 	// handsOver makes the Lease appear released in every second response.
 	handsOver bool
 	// faults is published on the Lease. An exporter's ID is the name of its node.
-	faults          installation.Faults
-	readsPrometheus bool
+	faults installation.Faults
 }
 
 func (c *withParts) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
@@ -86,7 +84,6 @@ func (c *withParts) leases() []coordinationv1.Lease {
 
 	lease := coordinationv1.Lease{Spec: coordinationv1.LeaseSpec{HolderIdentity: new("leader"), RenewTime: new(metav1.NowMicro())}}
 	lease.Annotations = c.faults.Annotate(nil)
-	lease.Annotations[installation.AnnotationReadsPrometheus] = strconv.FormatBool(c.readsPrometheus)
 	if c.released {
 		lease.Spec.HolderIdentity = new("")
 	}
@@ -214,14 +211,6 @@ func TestShowSaysWhetherAWorkloadWithoutAFindingIsMeasured(t *testing.T) {
 			assert.Equal(t, c.want == measured, strings.Contains(out, measured), name)
 		})
 	}
-}
-
-func TestTheListOmitsWorkloadsOnlyWithoutPrometheus(t *testing.T) {
-	c := installFindings(t, webFinding(0))
-	assert.Contains(t, c.output(t, "list"), "may omit")
-
-	c.parts.readsPrometheus = true
-	assert.NotContains(t, c.output(t, "list"), "may omit")
 }
 
 func TestTheCommandForDoctorSelectsTheCluster(t *testing.T) {

@@ -2,9 +2,6 @@ package plugin
 
 import (
 	"encoding/json"
-	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
 	"github.com/kernel-gossip/kernel-gossip/plugin/source"
 )
 
@@ -80,15 +76,13 @@ func TestRestarts(t *testing.T) {
 	assert.Regexp(t, "Also +alone-0: Its process ended by itself, with exit code 3.", printed(t, "show", "pod/alone-0"))
 }
 
-const leftOut = "This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods. To measure all workloads, add `--from kubelets`."
-
 func TestList(t *testing.T) {
 	out := printed(t)
 	lines := strings.Split(out, "\n")
 	assert.Equal(t, strings.Fields("NAMESPACE WORKLOAD CONTAINER IMPACT USAGE THROTTLED LIMIT SET TO PODS SINCE"), strings.Fields(lines[0]))
 	assert.Equal(t, strings.Fields("shop pod/alone-0 app restarts - 61% - - 1 -"), strings.Fields(lines[1]))
 	assert.Equal(t, strings.Fields("shop deployment/web app none measured - 19% 500m 1200m 1 16m"), strings.Fields(lines[2]))
-	assert.Equal(t, []string{"", "2 workloads are throttled by their CPU limits. Harm was measured in 1 workload.", "For the reason and the fix, run: kubectl gossip show pod/alone-0 -n shop", leftOut, ""}, lines[4:])
+	assert.Equal(t, []string{"", "2 workloads are throttled by their CPU limits. Harm was measured in 1 workload.", "For the reason and the fix, run: kubectl gossip show pod/alone-0 -n shop", ""}, lines[4:])
 
 	out = printed(t, "list", "--sort=cost", "-o", "markdown")
 	assert.Equal(t, "| shop | deployment/idle | app | none measured | - | 0% | 4000m | 1200m | 10 | 16m | - | cpu\\_limit\\_too\\_high | 500m | 2000m | 15000m | LimitTooHigh |", strings.Split(out, "\n")[2])
@@ -180,55 +174,6 @@ func TestKubectlFlags(t *testing.T) {
 		o.kubectl.AuthInfo.Impersonate, o.kubectl.AuthInfo.ImpersonateGroups, o.kubectl.CurrentContext, o.kubectl.Context.Namespace, o.kubectl.Timeout})
 }
 
-// A central Prometheus can hold workloads with the same name from several clusters.
-func TestSeveralClusters(t *testing.T) {
-	var asked []string
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		expr := r.FormValue("query")
-		asked = append(asked, expr)
-		eu := `{"metric":{"cluster":"eu","namespace":"shop","workload":"db","workload_kind":"StatefulSet","container":"pg"},"value":[1,"1"]}`
-		if !strings.Contains(expr, `cluster="eu"`) {
-			eu += "," + strings.ReplaceAll(eu, "eu", "us")
-		}
-		if strings.Contains(expr, "cpu_limit_inherited") {
-			eu = ""
-		}
-		fmt.Fprintf(w, `{"status":"success","data":{"resultType":"vector","result":[%s]}}`, eu)
-	}))
-	t.Cleanup(server.Close)
-	_, err := run(t, "--prometheus-url="+server.URL)
-	require.ErrorContains(t, err, "it has several clusters: eu, us: select one with --prometheus-cluster")
-	asked = nil
-	printed(t, "show", "sts/db", "--prometheus-url="+server.URL, "--prometheus-cluster=eu")
-	for _, expr := range asked {
-		assert.Contains(t, expr, `cluster="eu",namespace="shop"`)
-	}
-}
-
-func TestPrometheus(t *testing.T) {
-	server := nettest.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		value, expr := "0", r.FormValue("query")
-		switch {
-		case strings.Contains(expr, "cpu_limit_inherited"):
-			fmt.Fprint(w, `{"status":"success","data":{"resultType":"vector","result":[]}}`)
-			return
-		case strings.Contains(expr, "cpu_limit_cores"):
-			value = "0.5"
-		case strings.Contains(expr, "recommended_limit"), strings.Contains(expr, "enough"):
-			value = "0.2"
-		}
-		fmt.Fprintf(w, `{"status":"success","data":{"resultType":"vector","result":[{"metric":{"namespace":"shop","workload":"db","workload_kind":"StatefulSet","container":"pg","budget":"0.4"},"value":[1,%q]}]}}`, value)
-	}))
-	t.Cleanup(server.Close)
-	out := printed(t, "show", "statefulset/db", "-o", "wide", "--prometheus-url="+server.URL)
-	assert.Contains(t, out, "The CPU limit of container pg is enough (now 500m).")
-
-	printed(t, "--prometheus-url="+server.URL+"/none?")
-	server.Close()
-	_, err := run(t, "--prometheus-url="+server.URL)
-	require.ErrorContains(t, err, "asking Prometheus")
-}
-
 // The output distinguishes a namespace without findings from a namespace that does not exist.
 func TestNamespace(t *testing.T) {
 	app, o := newApp()
@@ -240,8 +185,7 @@ func TestNamespace(t *testing.T) {
 	require.ErrorContains(t, o.run(t.Context(), command, api, out), `namespace "calm" not found`)
 	require.NoError(t, api.Create(t.Context(), namespace))
 	require.NoError(t, o.run(t.Context(), command, api, out))
-	assert.Equal(t, "No workload in namespace calm is known to be throttled by its CPU limit.\n"+
-		leftOut+"\n", out.String())
+	assert.Equal(t, "No workload in namespace calm is known to be throttled by its CPU limit.\n", out.String())
 }
 
 // If a workload's pods have findings but the workload has none, the pods share one row.

@@ -99,16 +99,11 @@ func (p Plugin) listFindings(ctx context.Context, order, selector string, all []
 	}
 
 	return p.Printer.List(output.List{
-		Workloads:         all,
-		Where:             p.Where(),
-		Selector:          selector,
-		Complete:          p.Prometheus.IsKnown() && selector == "", // Only findings have a team.
-		Cost:              order == "cost",
-		Coverage:          gaps,
-		KubeletsDenied:    coverage.KubeletsDenied,
-		KubeletsUnchecked: coverage.KubeletsUnchecked,
-
-		CoversLightThrottling: coverage.CoversLightThrottling(all),
+		Workloads: all,
+		Where:     p.Where(),
+		Selector:  selector,
+		Cost:      order == "cost",
+		Coverage:  gaps,
 	})
 }
 

@@ -39,7 +39,7 @@ func (p Plugin) Show(ctx context.Context, t source.Target) error {
 // Patch prints the patch of a finding. An estimate never becomes a patch, because nothing has checked that
 // the change is safe to apply.
 func (p Plugin) Patch(ctx context.Context, t source.Target) error {
-	all, err := p.Known(ctx)
+	all, err := source.Findings(ctx, p.API, p.Namespace)
 	if errors.Is(err, source.ErrNotInstalled) {
 		return fmt.Errorf("there is no patch for %.80s because %w. For an estimated limit, run: %s",
 			t, err, p.showCommand(t))
@@ -52,7 +52,7 @@ func (p Plugin) Patch(ctx context.Context, t source.Target) error {
 	p.UpdateAdvice(ctx, found)
 
 	// Only a finding about the CPU limit has a patch. Other matches only serve to explain why there is none.
-	aboutLimit := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" })
+	aboutLimit := slices.DeleteFunc(slices.Clone(found), func(w *source.Workload) bool { return w.Finding == "" && !w.OffersFinalLimit() })
 	if len(aboutLimit) > 0 {
 		found = aboutLimit
 	}

@@ -131,6 +131,9 @@ type Performance struct {
 	Restarts *Count `json:"restarts,omitempty"`
 	// CPUUsageCores is the average CPU usage of a replica in cores.
 	CPUUsageCores *Cores `json:"cpuUsageCores,omitempty"`
+	// CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+	// after a change of the limit.
+	CPUWaitCores *Cores `json:"cpuWaitCores,omitempty"`
 }
 
 // PreviousLimit describes a container at the CPU limit that it had before a resize.

@@ -355,6 +355,9 @@ type Evidence struct {
 	// ThrottlingExplained is true if measured requests or exec probes explain the throttling.
 	// It is false while requests are harmed or work keeps queuing.
 	ThrottlingExplained bool `json:"throttlingExplained,omitempty"`
+	// IsLight is true if the throttling stays below the exporter's threshold, and has no measured cost. A few such
+	// findings stand for all replicas of a workload.
+	IsLight bool `json:"isLight,omitempty"`
 	// HarmUnknown is true if the exporter has no probe that could measure a delay.
 	// +optional
 	HarmUnknown bool `json:"harmUnknown,omitempty"`
@@ -569,6 +572,8 @@ type KernelWhisperStatus struct {
 
 	// Peak is the worst harm that the current CPU limit has done in the last day. Its lastSeen is the time of that harm.
 	Peak *Impact `json:"peak,omitempty"`
+	// AtPeak is the load during that harm.
+	AtPeak *PeakLoad `json:"atPeak,omitempty"`
 
 	// Alerts lists the alerts that this finding explains. They come from your own alerting rules.
 	//
@@ -659,6 +664,9 @@ type SourceStatus struct {
 	// Polled is true if the operator read the alert from Prometheus. A
 	// notification cannot resolve such an alert before endsAt.
 	Polled bool `json:"polled,omitempty"`
+	// FromReport is true if an exporter sent the problem as part of its node's state. The problem then ends as soon
+	// as that state lacks it.
+	FromReport bool `json:"fromReport,omitempty"`
 }
 
 // Recommendation is a possible fix.

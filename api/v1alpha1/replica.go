@@ -23,6 +23,8 @@ type Replica struct {
 	RecommendedIsStep bool `json:"recommendedIsStep,omitempty"`
 	// AffectedReplicas is how many replicas had the problem at the same time, including this replica.
 	AffectedReplicas Count `json:"affectedReplicas,omitempty"`
+	// MoreMayBeAffected is true if affectedReplicas is a lower bound, because not every affected pod gets a finding.
+	MoreMayBeAffected bool `json:"moreMayBeAffected,omitempty"`
 	// Replicas is how many replicas the workload had at that time.
 	Replicas Count `json:"replicas,omitempty"`
 }
@@ -36,4 +38,16 @@ type Load struct {
 	// CappedAtCores is the CPU limit in cores, if the container used it up. The real load was then higher than
 	// the other values show.
 	CappedAtCores Cores `json:"cappedAtCores,omitempty"`
+}
+
+// PeakLoad describes the worst minute of a peak. A delay covers five minutes, so it outlasts that load.
+type PeakLoad struct {
+	// ThrottlePercentage is the share of throttled periods in percent.
+	ThrottlePercentage Percent `json:"throttlePercentage"`
+	// CPUUsageCores is the average CPU usage in cores.
+	CPUUsageCores Cores `json:"cpuUsageCores"`
+	// RequestsPerSecond is the highest rate of requests during the peak.
+	RequestsPerSecond *Amount `json:"requestsPerSecond,omitempty"`
+	// SlowestRequestsSeconds is the mean duration of the slowest 1% of requests when their delay was longest.
+	SlowestRequestsSeconds *Seconds `json:"slowestRequestsSeconds,omitempty"`
 }

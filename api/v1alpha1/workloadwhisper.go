@@ -250,8 +250,7 @@ type WorkloadWhisperStatus struct {
 	QuotaUse *QuotaUse `json:"quotaUse,omitempty"`
 	// Withheld says why no CPU limit is recommended, if the reason is known.
 	Withheld Text `json:"withheld,omitempty"`
-	// Observations are the problems that the sources report. An active finding is based on the first
-	// observation.
+	// Observations are the problems that the sources reported last. They are only for display.
 	//
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
@@ -295,6 +294,8 @@ type WorkloadChange struct {
 	MeasuredStopSeconds *float64 `json:"measuredStopSeconds,omitempty"`
 	// RecommendedCores is the limit in cores that the evidence supported before the change.
 	RecommendedCores Cores `json:"recommendedCores,omitempty"`
+	// RecommendedIsStep is true if throttling hid the demand, so that recommendedCores was only a step.
+	RecommendedIsStep bool `json:"recommendedIsStep,omitempty"`
 	// NeededCores is the limit in cores that every replica has needed since the change, apart from its start.
 	NeededCores Cores `json:"neededCores,omitempty"`
 	// NeedMeasuredSeconds is the length of the measurement behind neededCores.

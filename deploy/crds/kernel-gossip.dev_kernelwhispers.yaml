@@ -220,6 +220,11 @@ spec:
                     description: HarmUnknown is true if the exporter has no probe
                       that could measure a delay.
                     type: boolean
+                  isLight:
+                    description: |-
+                      IsLight is true if the throttling stays below the exporter's threshold, and has no measured cost. A few such
+                      findings stand for all replicas of a workload.
+                    type: boolean
                   kernelInstrumented:
                     description: |-
                       KernelInstrumented is true if values were measured with eBPF, not only read from
@@ -966,6 +971,35 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: set
+              atPeak:
+                description: AtPeak is the load during that harm.
+                properties:
+                  cpuUsageCores:
+                    description: CPUUsageCores is the average CPU usage in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  requestsPerSecond:
+                    description: RequestsPerSecond is the highest rate of requests
+                      during the peak.
+                    minimum: 0
+                    type: number
+                  slowestRequestsSeconds:
+                    description: SlowestRequestsSeconds is the mean duration of the
+                      slowest 1% of requests when their delay was longest.
+                    maximum: 604800
+                    minimum: 0
+                    type: number
+                  throttlePercentage:
+                    description: ThrottlePercentage is the share of throttled periods
+                      in percent.
+                    maximum: 100
+                    minimum: 0
+                    type: number
+                required:
+                - cpuUsageCores
+                - throttlePercentage
+                type: object
               columns:
                 description: Columns are the formatted values that kubectl get shows.
                 properties:
@@ -1188,6 +1222,13 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        cpuWaitCores:
+                          description: |-
+                            CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                            after a change of the limit.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
                         delayIsLowerBound:
                           description: DelayIsLowerBound is true if the real delay
                             can be several times as long as delaySeconds.
@@ -1250,6 +1291,13 @@ spec:
                         cpuUsageCores:
                           description: CPUUsageCores is the average CPU usage of a
                             replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        cpuWaitCores:
+                          description: |-
+                            CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                            after a change of the limit.
                           maximum: 8192
                           minimum: 0
                           type: number
@@ -1479,6 +1527,13 @@ spec:
                   cpuUsageCores:
                     description: CPUUsageCores is the average CPU usage of a replica
                       in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  cpuWaitCores:
+                    description: |-
+                      CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                      after a change of the limit.
                     maximum: 8192
                     minimum: 0
                     type: number
@@ -1761,6 +1816,11 @@ spec:
                         only set for alerts from Prometheus.
                       format: date-time
                       type: string
+                    fromReport:
+                      description: |-
+                        FromReport is true if an exporter sent the problem as part of its node's state. The problem then ends as soon
+                        as that state lacks it.
+                      type: boolean
                     name:
                       description: Name is the name of the source.
                       enum:

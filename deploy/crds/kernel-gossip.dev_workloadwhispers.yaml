@@ -753,6 +753,13 @@ spec:
                           maximum: 8192
                           minimum: 0
                           type: number
+                        cpuWaitCores:
+                          description: |-
+                            CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                            after a change of the limit.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
                         delayIsLowerBound:
                           description: DelayIsLowerBound is true if the real delay
                             can be several times as long as delaySeconds.
@@ -815,6 +822,13 @@ spec:
                         cpuUsageCores:
                           description: CPUUsageCores is the average CPU usage of a
                             replica in cores.
+                          maximum: 8192
+                          minimum: 0
+                          type: number
+                        cpuWaitCores:
+                          description: |-
+                            CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                            after a change of the limit.
                           maximum: 8192
                           minimum: 0
                           type: number
@@ -949,6 +963,10 @@ spec:
                       maximum: 8192
                       minimum: 0
                       type: number
+                    recommendedIsStep:
+                      description: RecommendedIsStep is true if throttling hid the
+                        demand, so that recommendedCores was only a step.
+                      type: boolean
                     unmeasuredReplicas:
                       description: UnmeasuredReplicas is the number of replicas that
                         were not measured at the new limit.
@@ -1068,6 +1086,13 @@ spec:
                   cpuUsageCores:
                     description: CPUUsageCores is the average CPU usage of a replica
                       in cores.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
+                  cpuWaitCores:
+                    description: |-
+                      CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                      after a change of the limit.
                     maximum: 8192
                     minimum: 0
                     type: number
@@ -1201,6 +1226,10 @@ spec:
                       cause. It is measured only after a change of the limit.
                     minimum: 0
                     type: number
+                  moreMayBeAffected:
+                    description: MoreMayBeAffected is true if affectedReplicas is
+                      a lower bound, because not every affected pod gets a finding.
+                    type: boolean
                   neededCPULimitCores:
                     description: NeededCPULimitCores is the highest CPU limit in cores
                       that the findings of the pods recommended at that time.
@@ -1416,9 +1445,8 @@ spec:
                 - tool
                 type: object
               observations:
-                description: |-
-                  Observations are the problems that the sources report. An active finding is based on the first
-                  observation.
+                description: Observations are the problems that the sources reported
+                  last. They are only for display.
                 items:
                   description: Observation is a problem with a workload's CPU limit,
                     as one source last reported it.
@@ -2201,6 +2229,13 @@ spec:
                       maximum: 8192
                       minimum: 0
                       type: number
+                    cpuWaitCores:
+                      description: |-
+                        CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                        after a change of the limit.
+                      maximum: 8192
+                      minimum: 0
+                      type: number
                     delayIsLowerBound:
                       description: DelayIsLowerBound is true if the real delay can
                         be several times as long as delaySeconds.
@@ -2332,6 +2367,10 @@ spec:
                         cause. It is measured only after a change of the limit.
                       minimum: 0
                       type: number
+                    moreMayBeAffected:
+                      description: MoreMayBeAffected is true if affectedReplicas is
+                        a lower bound, because not every affected pod gets a finding.
+                      type: boolean
                     neededCPULimitCores:
                       description: NeededCPULimitCores is the highest CPU limit in
                         cores that the findings of the pods recommended at that time.
@@ -2671,6 +2710,13 @@ spec:
                     maximum: 8192
                     minimum: 0
                     type: number
+                  cpuWaitCores:
+                    description: |-
+                      CPUWaitCores is the time per second that a replica's threads wait for a CPU, without throttling. It is measured only
+                      after a change of the limit.
+                    maximum: 8192
+                    minimum: 0
+                    type: number
                   delayIsLowerBound:
                     description: DelayIsLowerBound is true if the real delay can be
                       several times as long as delaySeconds.
@@ -2801,6 +2847,10 @@ spec:
                       cause. It is measured only after a change of the limit.
                     minimum: 0
                     type: number
+                  moreMayBeAffected:
+                    description: MoreMayBeAffected is true if affectedReplicas is
+                      a lower bound, because not every affected pod gets a finding.
+                    type: boolean
                   neededCPULimitCores:
                     description: NeededCPULimitCores is the highest CPU limit in cores
                       that the findings of the pods recommended at that time.

@@ -93,19 +93,20 @@ func (h *history) decide(c *sampler.Container, now time.Time) *event.Verdict {
 	h.limit.follow(c, now)
 
 	var d draft
-	var ofLimit *v1alpha1.Impact
+	var ofLimit, ofWaiting, ofMemory, ofConnections *v1alpha1.Impact
 	if c.Group.Gone.IsZero() {
 		ofLimit = impactOfLimit(c)
 		d.addHarmByLimit(c, ofLimit)
-		d.judgeWaiting(c)
-		d.judgeMemory(&h.counterHistory)
-		d.judgeConnections(&h.counterHistory)
+		ofWaiting = d.judgeWaiting(c)
+		ofMemory = d.judgeMemory(&h.counterHistory)
+		ofConnections = d.judgeConnections(&h.counterHistory)
+		d.show(harm.Worst(ofWaiting, harm.Worst(ofMemory, ofConnections)))
 	}
 	d.judgeEvents(h, c, now)
 	c.IsNewlyThrottled = h.onset.follow(ofLimit != nil, now)
 
 	if harm.IsHarm(ofLimit) {
-		h.limit.rememberHarm(ofLimit, now.Add(-c.HarmTime.Age))
+		h.limit.rememberHarm(ofLimit, loadOf(c), now.Add(-c.HarmTime.Age))
 	}
 	peak := h.limit.peakAt(now)
 	neededCores := h.neededCores(c, now)
@@ -114,6 +115,12 @@ func (h *history) decide(c *sampler.Container, now time.Time) *event.Verdict {
 	}
 
 	v := &event.Verdict{Harms: d.harms, OfLimit: harm.ToEvent(ofLimit), Peak: peak, Other: harm.ToEvent(d.other)}
+	v.OfWaiting = harm.ToEvent(ofWaiting)
+	v.OfMemory = harm.ToEvent(ofMemory)
+	v.OfConnections = harm.ToEvent(ofConnections)
+	if peak != nil {
+		v.AtPeak = new(h.limit.load.ofPeak)
+	}
 	if neededCores > 0 {
 		v.LimitCores = h.limit.cores
 		v.NeededCores = neededCores

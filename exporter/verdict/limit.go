@@ -89,6 +89,7 @@ type limitHistory struct {
 
 	peak             *v1alpha1.Impact
 	peakTime         time.Time
+	load             incidentLoad
 	harmedAt         time.Time
 	baseline, middle throttling // between half of costMemory and all of it ago, and half of it later
 	wasTooLow        bool
@@ -149,9 +150,12 @@ func (h *limitHistory) isExcused(c *sampler.Container) bool {
 	return !harm.IsHarm(harm.UnderSettings(h.peak, c.MaxDelaySeconds(), c.Settings.IsSensitive()))
 }
 
-func (h *limitHistory) rememberHarm(i *v1alpha1.Impact, at time.Time) {
+func (h *limitHistory) rememberHarm(i *v1alpha1.Impact, load event.PeakLoad, at time.Time) {
+	isPeak := harm.CompareSize(i, h.peak) <= 0
+	h.load.add(load, at.Sub(h.harmedAt), isPeak)
+
 	h.harmedAt = at
-	if harm.CompareSize(i, h.peak) <= 0 {
+	if isPeak {
 		h.peak = i
 		h.peakTime = at
 	}

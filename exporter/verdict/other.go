@@ -12,21 +12,21 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
-// This file judges lasting harm whose cause is not the CPU limit.
+// This file judges lasting harm whose cause is not the CPU limit. Each function returns the impact, or nil.
 
 // addShare records harm whose size is a share.
-func (d *draft) addShare(kind event.HarmKind, shown v1alpha1.ImpactType, share, threshold float64) {
+func (d *draft) addShare(kind event.HarmKind, shown v1alpha1.ImpactType, share, threshold float64) *v1alpha1.Impact {
 	share = min(share, 1)
 	d.harms = append(d.harms, event.Harm{Kind: kind, Multiple: share / threshold, Ratio: share})
-	d.show(&v1alpha1.Impact{Type: shown, Percentage: math.Round(100 * share)})
+	return &v1alpha1.Impact{Type: shown, Percentage: math.Round(100 * share)}
 }
 
 // judgeWaiting judges a server by the wait of its slowest requests, and other containers by their share of waiting time.
 // That share can be high while no client notices.
-func (d *draft) judgeWaiting(c *sampler.Container) {
+func (d *draft) judgeWaiting(c *sampler.Container) *v1alpha1.Impact {
 	t := c.Throttling
 	if t == nil || c.PodLevel || t.Waited == 0 {
-		return
+		return nil
 	}
 
 	share := t.Waited.Seconds() / (t.Waited + t.Used).Seconds()
@@ -35,18 +35,18 @@ func (d *draft) judgeWaiting(c *sampler.Container) {
 	hasSevereStalls := c.RequestWait.IsLong && c.RequestWait.Seconds >= delay.SevereMultiple*c.Threshold.Seconds()
 	mostlyThrottled := t.Waited < t.WaitedThrottled
 	if mostlyThrottled || (!waitsMostly && !hasSevereStalls) {
-		return
+		return nil
 	}
 
 	switch {
 	case c.WaitIsHarmless:
-		d.show(harm.None())
+		return harm.None()
 	case mayWait(c), c.Settings.AcceptsAnyThrottling():
-		d.show(&v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch})
+		return &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
 	case c.RequestWait.IsKnown:
-		d.addRequestWait(c, share)
+		return d.addRequestWait(c, share)
 	default:
-		d.addShare(event.HarmCPUWait, v1alpha1.ImpactStalled, share, limit.StarvedRatio)
+		return d.addShare(event.HarmCPUWait, v1alpha1.ImpactStalled, share, limit.StarvedRatio)
 	}
 }
 
@@ -58,12 +58,11 @@ func mayWait(c *sampler.Container) bool {
 	return c.Workload.In(c.Namespace).MayWait(c.IsServer())
 }
 
-func (d *draft) addRequestWait(c *sampler.Container, share float64) {
+func (d *draft) addRequestWait(c *sampler.Container, share float64) *v1alpha1.Impact {
 	w := c.RequestWait
 	shown := &v1alpha1.Impact{Type: v1alpha1.ImpactNoMeasuredHarm, WaitSeconds: w.Seconds, MaxDelaySeconds: c.MaxDelaySeconds()}
 	if !w.IsLong {
-		d.show(shown)
-		return
+		return shown
 	}
 
 	found := event.Harm{Kind: event.HarmCPUWait, Multiple: 1, Ratio: share}
@@ -75,27 +74,29 @@ func (d *draft) addRequestWait(c *sampler.Container, share float64) {
 
 	shown.Type = v1alpha1.ImpactStalled
 	shown.Percentage = math.Round(100 * share)
-	d.show(shown)
+	return shown
 }
 
-func (d *draft) judgeMemory(h *counterHistory) {
+func (d *draft) judgeMemory(h *counterHistory) *v1alpha1.Impact {
 	share := (h.latest.stalled - h.baseline.stalled).Seconds() / h.span().Seconds()
 
 	switch {
 	case h.span() < minSpan, share <= limit.StalledRatio:
+		return nil
 	case h.evictsOnlyUnusedCache():
-		d.show(harm.None())
+		return harm.None()
 	default:
-		d.addShare(event.HarmMemoryStall, v1alpha1.ImpactStalled, share, limit.StalledRatio)
+		return d.addShare(event.HarmMemoryStall, v1alpha1.ImpactStalled, share, limit.StalledRatio)
 	}
 }
 
-func (d *draft) judgeConnections(h *counterHistory) {
+func (d *draft) judgeConnections(h *counterHistory) *v1alpha1.Impact {
 	dropped := float64(h.latest.dropped) - float64(h.baseline.dropped)
 	accepted := max(0, float64(h.latest.accepted)-float64(h.baseline.accepted))
 	dropsOften := h.span() >= minSpan && dropped > limit.NetworkEvents*h.span().Seconds()
 
 	if share := dropped / (dropped + accepted); dropsOften && share > limit.NetworkRatio {
-		d.addShare(event.HarmConnections, v1alpha1.ImpactDroppedConnections, share, limit.NetworkRatio)
+		return d.addShare(event.HarmConnections, v1alpha1.ImpactDroppedConnections, share, limit.NetworkRatio)
 	}
+	return nil
 }

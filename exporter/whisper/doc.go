@@ -3,7 +3,8 @@
 // Engine does no I/O. It receives a Snapshot every second and returns the events that are due. Each
 // event type has a separate file, which defines the type's evidence and the thresholds of its
 // severity bands. For all types, Engine uses the same logic to decide when a condition starts,
-// escalates, repeats and ends. Sender delivers events at least once and never blocks. An event is
+// escalates, repeats and ends. State keeps the latest events about lasting problems, and Sender reports that
+// State. Sender delivers all other events at least once, and never blocks. An event is
 // sent within one sample (1 s) after the threshold is crossed.
 //
 // How fast throttling can cross the threshold depends on the kernel's counters. The ratio is

@@ -15,8 +15,7 @@ const (
 	// holdTime is how long an improvement must last before an event reports it. An improvement means
 	// that the container recovered, dropped to a lower band, or was removed.
 	holdTime = 10 * time.Second
-	// resendInterval is how often the event for an ongoing condition is repeated, so that an
-	// operator that lost its state can recover.
+	// resendInterval is how often an ongoing condition gets a new event, which renews its finding.
 	resendInterval = 5 * time.Minute
 	// bandMargin provides hysteresis. A share leaves its band only if it falls this far below the
 	// band's lower bound.
@@ -67,15 +66,21 @@ type Engine struct {
 	cfg           Config
 	rules         []rule
 	containers    map[reported.Key]*container
+
+	// observedFor is how long the Engine has had samples with the names of the pods, since namedAt.
+	namedAt     time.Time
+	observedFor time.Duration
 }
 
 // rule defines when one type of event begins, escalates, repeats and ends.
 type rule struct {
-	eventType        string    // the event type
-	bands            []float64 // lower bounds of the severity bands, ascending; the first is the threshold
+	eventType        string         // the event type
+	bands            []float64      // lower bounds of the severity bands, ascending; the first is the threshold
+	harm             event.HarmKind // counts as reaching the threshold; may be empty
 	pendingFor       time.Duration
 	improvementDelay time.Duration
 	resendEvery      time.Duration // 0 disables repetition
+	knownAfter       time.Duration // how long a new exporter may need to find a problem that already lasts
 	newFollower      func() follower
 }
 
@@ -112,6 +117,7 @@ type condition struct {
 	band                int       // 0: below the threshold
 	transitionAt        time.Time // when the condition began or ended
 	sentAt              time.Time // time of the last event
+	sentJudgment        *event.Judgment
 	aboveThresholdSince time.Time // when the share rose above the threshold; zero if it is not above
 	belowBandSince      time.Time // when the share fell below its band
 	recoveredSince      time.Time // when the share fell below half the threshold
@@ -126,14 +132,17 @@ func NewEngine(cfg Config) *Engine {
 			bands:            severityBands(cfg.CPU, 0.75, 0.90),
 			improvementDelay: holdTime,
 			resendEvery:      resendInterval,
+			knownAfter:       sampler.DelayTakes,
 			newFollower:      func() follower { return &throttleFollower{window: cfg.Window, threshold: cfg.CPU} },
 		},
 		{
 			eventType:        event.TypeCPUStarvation,
+			harm:             event.HarmCPUWait,
 			bands:            severityBands(cfg.Starvation, 0.80),
 			pendingFor:       starvationDelay,
 			improvementDelay: holdTime,
 			resendEvery:      resendInterval,
+			knownAfter:       starvationDelay + cfg.Window,
 			newFollower:      func() follower { return &starvationFollower{window: cfg.Window} },
 		},
 		{
@@ -141,6 +150,7 @@ func NewEngine(cfg Config) *Engine {
 			bands:            severityBands(cfg.Memory, 0.30, 0.60),
 			improvementDelay: holdTime,
 			resendEvery:      resendInterval,
+			knownAfter:       2 * maxTrailSpan,
 			newFollower:      func() follower { return &memoryFollower{} },
 		},
 		{
@@ -148,6 +158,7 @@ func NewEngine(cfg Config) *Engine {
 			bands:            severityBands(cfg.Network, 0.25),
 			improvementDelay: holdTime,
 			resendEvery:      resendInterval,
+			knownAfter:       retransmitDelay + maxTrailSpan,
 			newFollower:      func() follower { return &networkFollower{} },
 		},
 		// The last two rules measure no share, so they never reach their band.
@@ -177,10 +188,11 @@ func severityBands(threshold float64, higher ...float64) []float64 {
 // container until its pod's name is known.
 func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 	e.exporterStart = snap.Since
+	e.trackObservedTime(snap)
 	var events []event.Event
 	for i := range snap.Containers {
 		c := &snap.Containers[i]
-		if e.cfg.Kubernetes && c.Pod == "" && c.Group.PodUID != "" {
+		if e.lacksName(c) {
 			continue
 		}
 
@@ -205,6 +217,34 @@ func (e *Engine) Observe(snap *sampler.Snapshot) []event.Event {
 	}
 
 	return e.evaluateAbsent(events, snap)
+}
+
+func (e *Engine) lacksName(c *sampler.Container) bool {
+	return e.cfg.Kubernetes && c.Pod == "" && c.Group.PodUID != ""
+}
+
+// trackObservedTime does not count the time in which an exporter waits for the API server.
+func (e *Engine) trackObservedTime(snap *sampler.Snapshot) {
+	if e.namedAt.IsZero() {
+		hasName := slices.ContainsFunc(snap.Containers, func(c sampler.Container) bool { return c.Pod != "" })
+		lacksName := slices.ContainsFunc(snap.Containers, func(c sampler.Container) bool { return e.lacksName(&c) })
+		if lacksName && !hasName {
+			return
+		}
+		e.namedAt = snap.At
+	}
+
+	e.observedFor = snap.At.Sub(e.namedAt)
+}
+
+// Unknown returns the types of problems that a container may have although no event has shown them yet.
+func (e *Engine) Unknown() (types []string) {
+	for _, r := range e.rules {
+		if e.observedFor < r.knownAfter {
+			types = append(types, r.eventType)
+		}
+	}
+	return types
 }
 
 // evaluateAbsent appends the events about tracked containers that are missing from the sample. It forgets a
@@ -253,13 +293,26 @@ func (e *Engine) evaluateRules(events []event.Event, now time.Time, c *container
 		state := &c.conditions[i]
 		r := &e.rules[i]
 		result := state.read(now, sample, state)
-		if eventDue := state.update(now, c.seenAt, r, result); !eventDue {
+		if sample != nil && sample.Verdict.Has(r.harm) { // Harm is reported at any share.
+			result.share = max(result.share, r.bands[0])
+		}
+
+		isDue := state.update(now, c.seenAt, r, result)
+		lasts := state.active && sample != nil && state.recoveredSince.IsZero()
+		if !isDue && !lasts {
+			continue
+		}
+
+		judgment := judge(r.eventType, state.follower, c.lastSample)
+		if !isDue && !isOutdated(state.sentJudgment, judgment, now.Sub(state.sentAt)) {
 			continue
 		}
 
 		state.sentAt = now
+		state.sentJudgment = judgment
 		resolved := !state.active
 		head := e.newHead(r.eventType, now, c.lastSample, resolved)
+		head.Judgment = judgment
 		events = append(events, state.event(head, c.lastSample))
 	}
 

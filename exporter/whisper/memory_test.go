@@ -106,7 +106,7 @@ func TestMemoryEvidence(t *testing.T) {
 	require.NoError(t, err)
 	assert.JSONEq(t, `{
 		"type":"memory_pressure","namespace":"shop","pod_name":"cart-1","container_name":"cart","pod_uid":"uid-1","node_name":"node-1",
-		"timestamp":"2027-01-15T08:00:30Z","period_seconds":30,
+		"timestamp":"2027-01-15T08:00:30Z","period_seconds":30,"judgment":{"impact":{"type":"OOMKills","count":2},"severity":"critical"},
 		"some_pressure_percent":50,"full_pressure_percent":25,"reclaim_stall_percent":75,"reclaim_stall_seconds":22.5,
 		"working_set_bytes":61000000,"reported_memory_bytes":61000000,"memory_limit_bytes":100000000,"refaulted_bytes":122880,
 		"oom_kills":2,"oom_victim_pid":7,"oom_trigger_pid":8,"oom_victim_rss_bytes":99000000,"oom_limit_bytes":100000000}`, string(b))

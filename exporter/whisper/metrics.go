@@ -1,8 +1,12 @@
 package whisper
 
 import (
+	"time"
+
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 // These are the values of the result label, which says what finally happened to an event.
@@ -35,13 +39,13 @@ type metrics struct {
 	duration prometheus.Histogram
 }
 
-func newMetrics(q *queue) *metrics {
+func newMetrics(q *queue, state *State) *metrics {
 	registry := prometheus.NewRegistry()
 	factory := promauto.With(registry)
 	factory.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "kernel_gossip_whisper_queue_length",
 		Help: "Containers with an event waiting for delivery.",
-	}, func() float64 { return float64(q.len()) })
+	}, func() float64 { return float64(q.len() + state.countPending()) })
 
 	factory.NewGauge(prometheus.GaugeOpts{
 		Name: "kernel_gossip_whisper_queue_capacity",
@@ -97,4 +101,11 @@ func (m *metrics) countDisplaced(superseded, overflowed int) {
 func (m *metrics) countDropped(reason string, n int) {
 	m.events.WithLabelValues(resultDropped).Add(float64(n))
 	m.dropped.WithLabelValues(reason).Add(float64(n))
+}
+
+func (m *metrics) countDelivered(events []event.Event) {
+	m.events.WithLabelValues(resultDelivered).Add(float64(len(events)))
+	for _, e := range events {
+		m.duration.Observe(time.Since(e.About().Timestamp).Seconds())
+	}
 }

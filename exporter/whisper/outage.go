@@ -9,8 +9,7 @@ import (
 const (
 	// minOutage is how long requests must fail before they count as an outage.
 	minOutage = 15 * time.Second
-	// outageMemory is how long a failure counts if no request follows. It is longer than maxRetryAfter, and than
-	// the time after which a lasting problem is reported again.
+	// outageMemory is how long a failure counts if no request follows. It is longer than maxRetryAfter.
 	outageMemory = 10 * time.Minute
 )
 

@@ -59,6 +59,7 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 		c := seen(600, throttledPeriods)
 		c.RequestsHarmed = true
 		c.Latency = &sampler.Latency{Requests: event.Requests{SlowestSeconds: new(seconds + 0.02), SlowestThrottledSeconds: &seconds}}
+		c.Verdict = &event.Verdict{OfLimit: &event.Impact{Type: "DelayedRequests", DelaySeconds: seconds}}
 		return c
 	}
 
@@ -67,6 +68,7 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 		c.Limit = &cgroup.CPULimit{Quota: 20 * time.Millisecond, Period: 100 * time.Millisecond}
 		c.KeepsQueuing = true
 		c.QueueSeconds = &seconds
+		c.Verdict = &event.Verdict{OfLimit: &event.Impact{Type: "QueuedWork", QueueSeconds: seconds}}
 		c.WhatIf = &whatif.Result{Outcome: whatif.Predicted, Recommended: recommendedCores}
 		return c
 	}
@@ -74,6 +76,7 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 	saturated := harmed(600, 0.1)
 	saturated.KeepsQueuing = true
 	saturated.Saturated = new(true)
+	saturated.Verdict.OfLimit.Saturated = true
 
 	delaying := func(percent float64) sampler.Container {
 		c := harmed(400, 0.9)
@@ -83,6 +86,7 @@ func TestHarmedServerIsReportedAtAnyShare(t *testing.T) {
 
 	rare := seen(600, 400)
 	rare.RareRequestDelaySeconds = new(1.1)
+	rare.Verdict = &event.Verdict{OfLimit: &event.Impact{Type: "NoMeasuredHarm", RareRequestDelaySeconds: 1.1}}
 
 	dropping := seen(600, 60)
 	dropping.DroppedDatagramsPerSecond = 150

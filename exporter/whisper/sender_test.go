@@ -366,11 +366,11 @@ func TestSenderTLSAndToken(t *testing.T) {
 	s := newSender(t, SenderConfig{URL: server.URL, TokenFile: file, CAFile: ca})
 	for _, token := range []string{"first", "rotated"} {
 		require.NoError(t, os.WriteFile(file, []byte(token+"\n"), 0o600))
-		require.Nil(t, s.postEvents(t.Context(), nil))
+		require.Nil(t, s.post(t.Context(), Report{}.Body))
 		assert.Equal(t, "/webhook/ebpf application/json Bearer "+token, <-requests)
 	}
 
-	failure := newSender(t, SenderConfig{URL: server.URL, TokenFile: file}).postEvents(t.Context(), nil)
+	failure := newSender(t, SenderConfig{URL: server.URL, TokenFile: file}).post(t.Context(), Report{}.Body)
 	require.NotNil(t, failure, "without the CA")
 	assert.True(t, failure.retryRequest)
 	assert.Contains(t, failure.Error(), "certificate")
@@ -384,7 +384,7 @@ func TestSenderFollowsNoRedirect(t *testing.T) {
 	server := httptest.NewServer(http.RedirectHandler(elsewhere.URL, http.StatusTemporaryRedirect))
 	defer server.Close()
 	s := newSender(t, SenderConfig{URL: server.URL})
-	failure := s.postEvents(t.Context(), []*item{{event: throttledEvent("a", 1)}})
+	failure := s.post(t.Context(), Report{}.Body)
 	require.NotNil(t, failure)
 	assert.True(t, failure.retryRequest)
 	assert.Equal(t, http.StatusTemporaryRedirect, failure.status)

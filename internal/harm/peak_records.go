@@ -7,7 +7,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
 // One record holds a peak: the replica that was worst off, with its harm, its limit, its load and its need.
@@ -15,8 +14,8 @@ import (
 const (
 	// spacing is the time in which records belong to the same peak.
 	spacing = time.Hour
-	// maxRecords is the maximum in the CRD.
-	maxRecords = 32
+	// MaxPeaks is the maximum in the CRD.
+	MaxPeaks = 32
 )
 
 // PeakTime returns when a peak was last measured.
@@ -43,25 +42,6 @@ func WorstPeak(all []v1alpha1.Replica) *v1alpha1.Replica {
 
 	slices.Reverse(harmful)
 	return new(WorstReplica(harmful))
-}
-
-// AddPeak adds past harm whose other values may be unknown, unless a peak that counts at its limit is about as bad.
-// The other values come from a milder record of the same peak.
-func AddPeak(all []v1alpha1.Replica, past v1alpha1.Replica) []v1alpha1.Replica {
-	added := past
-	for _, p := range CountingPeaks(all, &past.LimitCores) {
-		if !IsClearlyWorse(past.Impact, p.Impact) {
-			return all
-		}
-
-		isSamePeak := event.SameLimit(p.LimitCores, past.LimitCores) && PeakTime(p).Sub(PeakTime(past)).Abs() < spacing
-		if isSamePeak && IsHarm(p.Impact) && !past.Impact.SourceSilent {
-			added = p
-		}
-	}
-
-	added.Impact = past.Impact
-	return append(all, added)
 }
 
 // RecentPeaks returns the peaks that are still remembered, the oldest first.
@@ -92,7 +72,7 @@ func PrunePeaks(peaks []v1alpha1.Replica, current *v1alpha1.Replica) (kept []v1a
 		}
 	}
 
-	return kept[max(0, len(kept)-maxRecords):]
+	return kept[max(0, len(kept)-MaxPeaks):]
 }
 
 // RepeatsPeak reports whether a record adds nothing to an earlier record of the same peak.

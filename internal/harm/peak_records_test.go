@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 )
@@ -35,16 +34,6 @@ func TestAWorseDelayDoesNotEraseASaturation(t *testing.T) {
 	}
 }
 
-func TestPastHarmIsNotAttributedToACanary(t *testing.T) {
-	stored := []v1alpha1.Replica{delayed(0, 0.4, 0.5), delayed(20, 0.6, 0.17)}
-
-	all := AddPeak(stored, v1alpha1.Replica{LimitCores: 0.4, Impact: delayed(5, 0.4, 1.2).Impact})
-
-	require.Len(t, all, 3)
-	assert.Equal(t, delayed(5, 0.4, 1.2), all[2])
-	assert.Equal(t, &stored[1], WorstPeak(CountingPeaks(all, new(0.6))), "the harm at 400m ends with the raise")
-}
-
 func TestSaturationDoesNotEraseAMeasuredPeak(t *testing.T) {
 	peaks := []v1alpha1.Replica{delayed(0, 0.4, 4)}
 	current := delayed(10, 0.4, 0.08)
@@ -52,4 +41,10 @@ func TestSaturationDoesNotEraseAMeasuredPeak(t *testing.T) {
 	current.Impact.QueueSeconds = 60
 
 	assert.Equal(t, peaks, PrunePeaks(peaks, &current))
+}
+
+func TestHarmEndsWithARaiseButNotForACanary(t *testing.T) {
+	all := []v1alpha1.Replica{delayed(0, 0.4, 0.5), delayed(5, 0.4, 1.2), delayed(20, 0.6, 0.17)}
+
+	assert.Equal(t, &all[2], WorstPeak(CountingPeaks(all, new(0.6))))
 }

@@ -1,6 +1,7 @@
 package harm
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
@@ -9,7 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
-// This file has the only rule for the severity of CPU throttling. The rule rates one replica, whichever source
+// This file has the only rule for the severity of harm. The rule rates one replica, whichever source
 // measured it. A workload is as severe as its worst replica.
 
 // The severities.
@@ -19,10 +20,22 @@ const (
 	Critical v1alpha1.Severity = "critical"
 )
 
-// Throttling is everything that decides the severity. A nil value is unknown.
-type Throttling struct {
-	Impact  *v1alpha1.Impact
-	Percent float64 // of the periods
+// These percentages replace limit.CriticalPercent for stalls on memory, and for failing traffic.
+const (
+	CriticalStallPercent   = 60
+	CriticalTrafficPercent = 25
+)
+
+// Problem is everything that decides a severity. A nil value is unknown.
+type Problem struct {
+	Impact *v1alpha1.Impact
+	// Percent is the share of throttled periods, of stalled time, or of dropped connections.
+	Percent float64
+	// CriticalPercent is the Percent from which harm is critical. The default is limit.CriticalPercent.
+	CriticalPercent float64
+
+	// The remaining fields apply only to throttling.
+
 	// ReportedPercent is the usage that the cluster's metrics show, in percent of the limit.
 	ReportedPercent *float64
 	UsedCores       *float64
@@ -52,80 +65,81 @@ const (
 	NearlyIdle
 )
 
-// Severity rates the throttling. The share of throttled periods predicts harm badly, so it decides alone only if harm is unknown.
-func (t Throttling) Severity() v1alpha1.Severity {
-	isHarmed := IsHarm(t.Impact)
-	mayBeHarmed := t.Foreign && t.Excuse() == NoExcuse
-	exceedsBudgetAfterStart := t.ExceedsOwnBudget && !t.OnlyAtStart
+// Severity rates the problem. The share of throttled periods predicts harm badly, so it decides alone only if harm is unknown.
+func (p Problem) Severity() v1alpha1.Severity {
+	isHarmed := IsHarm(p.Impact)
+	mayBeHarmed := p.Foreign && p.Excuse() == NoExcuse
+	exceedsBudgetAfterStart := p.ExceedsOwnBudget && !p.OnlyAtStart
 
 	switch {
-	case t.CausedRestart, (isHarmed || mayBeHarmed) && t.isExtreme():
+	case p.CausedRestart, TypeOf(p.Impact) == v1alpha1.ImpactOOMKills, (isHarmed || mayBeHarmed) && p.isExtreme():
 		return Critical
-	case isHarmed, exceedsBudgetAfterStart, mayBeHarmed && t.isHeavy():
+	case isHarmed, exceedsBudgetAfterStart, mayBeHarmed && p.isHeavy():
 		return Warning
 	}
 	return Info
 }
 
 // Excuse returns why the throttling is harmless at any share of the periods.
-func (t Throttling) Excuse() Excuse {
+func (p Problem) Excuse() Excuse {
 	switch {
-	case IsHarm(t.Impact):
+	case IsHarm(p.Impact):
 		return NoExcuse
-	case t.OnlyAtStart:
+	case p.OnlyAtStart:
 		return OnlyTheStart
-	case t.costsAlmostNoTime():
+	case p.costsAlmostNoTime():
 		return AlmostNoTime
-	case t.isNearlyIdle():
+	case p.isNearlyIdle():
 		return NearlyIdle
 	}
 	return NoExcuse
 }
 
-func (t Throttling) isExtreme() bool {
-	if t.Last == Critical && !t.Foreign {
-		return t.Percent >= delay.ContinuingFactor*limit.CriticalPercent
+func (p Problem) isExtreme() bool {
+	critical := cmp.Or(p.CriticalPercent, limit.CriticalPercent)
+	if p.Last == Critical && !p.Foreign {
+		return p.Percent >= delay.ContinuingFactor*critical
 	}
-	return t.Percent >= limit.CriticalPercent
+	return p.Percent >= critical
 }
 
-func (t Throttling) isHeavy() bool {
-	isHidden := t.Percent >= limit.NotablePercent && t.usageLooksHealthy()
-	return t.Percent >= limit.WarningPercent || isHidden
+func (p Problem) isHeavy() bool {
+	isHidden := p.Percent >= limit.NotablePercent && p.usageLooksHealthy()
+	return p.Percent >= limit.WarningPercent || isHidden
 }
 
 // usedShare returns the usage as a share of the limit. It prefers UsedCores, which covers the same window as the
 // throttling. The reported usage can cover only the last 15 seconds.
-func (t Throttling) usedShare() (share float64, known bool) {
+func (p Problem) usedShare() (share float64, known bool) {
 	switch {
-	case t.UsedCores != nil && t.LimitCores > 0:
-		return *t.UsedCores / t.LimitCores, true
-	case t.ReportedPercent != nil:
-		return *t.ReportedPercent / 100, true
+	case p.UsedCores != nil && p.LimitCores > 0:
+		return *p.UsedCores / p.LimitCores, true
+	case p.ReportedPercent != nil:
+		return *p.ReportedPercent / 100, true
 	}
 	return 0, false
 }
 
 // usageLooksHealthy reports whether the usage hides the throttling.
-func (t Throttling) usageLooksHealthy() bool {
-	share, known := t.usedShare()
+func (p Problem) usageLooksHealthy() bool {
+	share, known := p.usedShare()
 	return known && share < limit.HealthyUsagePercent/100.0
 }
 
-func (t Throttling) costsAlmostNoTime() bool {
-	return t.ThrottledCores > 0 && t.UsedCores != nil && limit.Negligible(t.ThrottledCores, *t.UsedCores)
+func (p Problem) costsAlmostNoTime() bool {
+	return p.ThrottledCores > 0 && p.UsedCores != nil && limit.Negligible(p.ThrottledCores, *p.UsedCores)
 }
 
-func (t Throttling) isNearlyIdle() bool {
-	if t.UsedCores != nil { // Without a known limit, ReportedPercent is then a share of one core.
-		return limit.NearlyIdle(*t.UsedCores, t.LimitCores)
+func (p Problem) isNearlyIdle() bool {
+	if p.UsedCores != nil { // Without a known limit, ReportedPercent is then a share of one core.
+		return limit.NearlyIdle(*p.UsedCores, p.LimitCores)
 	}
-	return t.ReportedPercent != nil && limit.NearlyIdle(*t.ReportedPercent/100, 1)
+	return p.ReportedPercent != nil && limit.NearlyIdle(*p.ReportedPercent/100, 1)
 }
 
 // SeverityOfRestart rates a restart that the container did not intend.
 func SeverityOfRestart(d cause.Diagnosis) v1alpha1.Severity {
-	return Throttling{Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}, CausedRestart: d.Cause == cause.CPULimit}.Severity()
+	return Problem{Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}, CausedRestart: d.Cause == cause.CPULimit}.Severity()
 }
 
 // MaxSeverity returns the higher severity. An empty severity is the lowest.

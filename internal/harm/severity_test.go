@@ -14,17 +14,17 @@ import (
 type podEvidence = v1alpha1.Evidence
 
 // throttlingIn converts a finding without a verdict.
-func throttlingIn(spec v1alpha1.KernelWhisperSpec) Throttling {
+func throttlingIn(spec v1alpha1.KernelWhisperSpec) Problem {
 	const wasDelayed = true
 	k := v1alpha1.KernelWhisper{Spec: spec}
 	return ThrottlingOfPod(spec, OfThrottling(k.Ref(), &spec.Evidence, wasDelayed))
 }
 
-func measured(e podEvidence) Throttling {
+func measured(e podEvidence) Problem {
 	return throttlingIn(v1alpha1.KernelWhisperSpec{Source: v1alpha1.SourceEBPF, Workload: "deployment/web", Evidence: e})
 }
 
-func fromPixie(e podEvidence) Throttling {
+func fromPixie(e podEvidence) Problem {
 	return throttlingIn(v1alpha1.KernelWhisperSpec{Source: "pixie", Evidence: e})
 }
 
@@ -88,13 +88,13 @@ func TestEachExcuseHasHarmedTwins(t *testing.T) {
 
 func TestBelowTheThresholds(t *testing.T) {
 	for name, c := range map[string]struct {
-		throttling Throttling
+		throttling Problem
 		want       v1alpha1.Severity
 	}{
-		"a short backup":               {Throttling{Percent: 15, Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}}, Info},
-		"a restart during the start":   {Throttling{OnlyAtStart: true, Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}}, Warning},
-		"its own budget":               {Throttling{Percent: 6, ExceedsOwnBudget: true}, Warning},
-		"its own budget, at the start": {Throttling{Percent: 6, ExceedsOwnBudget: true, OnlyAtStart: true}, Info},
+		"a short backup":               {Problem{Percent: 15, Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}}, Info},
+		"a restart during the start":   {Problem{OnlyAtStart: true, Impact: &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts}}, Warning},
+		"its own budget":               {Problem{Percent: 6, ExceedsOwnBudget: true}, Warning},
+		"its own budget, at the start": {Problem{Percent: 6, ExceedsOwnBudget: true, OnlyAtStart: true}, Info},
 	} {
 		assert.Equal(t, c.want, c.throttling.Severity(), name)
 	}
@@ -181,8 +181,8 @@ func TestTheUsageOfTheThrottlingsWindowDecides(t *testing.T) {
 }
 
 func TestOnlyAShareOfTheLimitShowsThatAContainerIsIdle(t *testing.T) {
-	assert.Equal(t, Info, Throttling{Foreign: true, Percent: 70, ReportedPercent: new(4.0)}.Severity())
-	assert.Equal(t, Warning, Throttling{Foreign: true, Percent: 70, ReportedPercent: new(4.0), UsedCores: new(0.04)}.Severity(), "the limit is unknown")
+	assert.Equal(t, Info, Problem{Foreign: true, Percent: 70, ReportedPercent: new(4.0)}.Severity())
+	assert.Equal(t, Warning, Problem{Foreign: true, Percent: 70, ReportedPercent: new(4.0), UsedCores: new(0.04)}.Severity(), "the limit is unknown")
 }
 
 func TestOtherCausesAreNoHarmByTheLimit(t *testing.T) {

@@ -15,9 +15,6 @@ const (
 	// and exporters of different releases rely on this value, so it must not change.
 	PrometheusUnused = "not used, because the operator has no --prometheus.url"
 
-	// AnnotationReadsPrometheus is "true" on the Lease while the operator gets the metrics of all workloads.
-	AnnotationReadsPrometheus = "kernel-gossip.dev/reads-prometheus"
-
 	labelPerNamespace = "kernel-gossip.dev/max-per-namespace"
 	labelTotal        = "kernel-gossip.dev/max"
 )

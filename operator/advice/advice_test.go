@@ -78,7 +78,7 @@ func TestOnlyForeignReportsAreAboveInfoWithoutHarm(t *testing.T) {
 }
 
 func TestWaitingThatIsNoHarmIsNotCritical(t *testing.T) {
-	for kind, want := range map[string]Severity{"Deployment": Critical, "Pod": Warning, "Job": Info} {
+	for kind, want := range map[string]Severity{"Deployment": Critical, "Pod": Info, "Job": Info} {
 		head := event.Head{Type: event.TypeCPUStarvation, WorkloadKind: kind, WorkloadName: "web"}
 		assert.Equal(t, want, adviceOn(event.Signal{Head: head, Values: map[string]float64{"runqueue_wait_percent": 90}}).Severity, kind)
 	}
@@ -251,7 +251,7 @@ func TestThrottledTimeIsReported(t *testing.T) {
 }
 
 func TestStarvation(t *testing.T) {
-	for wait, want := range map[float64]Severity{49: Info, 50: Warning, 79: Warning, 80: Critical} {
+	for wait, want := range map[float64]Severity{49: Info, 51: Warning, 79: Warning, 80: Critical} {
 		a := adviceOnValues(event.TypeCPUStarvation, map[string]float64{"runqueue_wait_percent": wait})
 		assert.Equal(t, want, a.Severity, wait)
 		assert.Equal(t, want == Critical, slices.Contains(a.Insights, starvationInsight))

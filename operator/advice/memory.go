@@ -6,6 +6,7 @@ import (
 	"math"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 // Actions on memory.
@@ -16,8 +17,7 @@ const (
 
 // These thresholds apply to the percentage of time that a container is stalled on memory.
 const (
-	criticalStallPercent = 60
-	warningStallPercent  = 10
+	warningStallPercent = 10
 )
 
 // memoryMarginFactor is the factor between the estimated working set and the suggested limit.
@@ -63,13 +63,7 @@ func adviseOnMemory(f Finding) Advice {
 		}
 	}
 
-	isThrashing := known && stalledPercent >= criticalStallPercent
-	switch {
-	case kills > 0 || isThrashing:
-		a.Severity = Critical
-	case known && stalledPercent >= warningStallPercent:
-		a.Severity = Warning
-	}
+	a.Severity = f.rate(harm.Problem{Impact: f.impact(), Percent: stalledPercent, CriticalPercent: harm.CriticalStallPercent})
 
 	if kills > 0 {
 		a.Insights = append(a.Insights, describeOOMKills(m, kills, cause))

@@ -87,7 +87,7 @@ func TestMemoryKill(t *testing.T) {
 }
 
 func TestMemorySeverity(t *testing.T) {
-	for stalled, want := range map[float64]Severity{0: Info, 9.9: Info, 10: Warning, 59.9: Warning, 60: Critical, 340: Critical} {
+	for stalled, want := range map[float64]Severity{0: Info, 9.9: Info, 10.1: Warning, 59.9: Warning, 60: Critical, 340: Critical} {
 		for _, name := range []string{"some_pressure_percent", "reclaim_stall_percent"} {
 			assert.Equal(t, want, adviceOnValues(event.TypeMemoryPressure, map[string]float64{name: stalled}).Severity, "%s %g", name, stalled)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
 // Actions on the network.
@@ -22,7 +23,7 @@ const (
 
 // These thresholds apply to the percentage of the traffic that is affected.
 const (
-	criticalTrafficPercent = 25
+	criticalTrafficPercent = harm.CriticalTrafficPercent
 	warningTrafficPercent  = 5
 )
 

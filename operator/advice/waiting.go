@@ -7,8 +7,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
+	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
-	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 // The actions against waiting for a CPU.
@@ -24,7 +24,7 @@ func adviseOnStarvation(f Finding) Advice {
 	w := evidence.DecodeCPUWait(f.Evidence.Values)
 	wait := w.Percent.Or(0)
 	causes := f.Waiting()
-	a := Advice{Severity: Info, Insights: []string{describeWaiting(wait)}, Recommendations: recommendAgainstWaiting(causes)}
+	a := Advice{Insights: []string{describeWaiting(wait)}, Recommendations: recommendAgainstWaiting(causes)}
 	if !f.isInPod() {
 		a.Recommendations = []Recommendation{recommendAgainstServiceWaiting(causes)}
 	}
@@ -32,24 +32,18 @@ func adviseOnStarvation(f Finding) Advice {
 		a.Insights = append(a.Insights, causes.Sentence())
 	}
 
-	workload, isKnown := owner.ParseRef(f.Namespace, f.Workload)
-	onlyRunsLonger := isKnown && workload.MayWait(w.Server == evidence.Yes)
+	a.Severity = f.rate(harm.Problem{Impact: f.impact(), Percent: wait})
+	if a.Severity == Critical {
+		a.Insights = append(a.Insights, starvationInsight)
+	}
 
-	switch {
-	case w.Harmless == evidence.Yes:
+	if w.Harmless == evidence.Yes {
 		a.Insights[0] = fmt.Sprintf("Threads waited for a CPU %.1f%% of the time that they were runnable, largely for each other", wait)
 		a.Recommendations = []Recommendation{{
 			Action:     ReduceParallelism,
 			Confidence: Low,
 			Reason:     "The container runs more threads at once than there are CPUs. If its work finishes in time, no action is needed. Otherwise, run fewer threads, or use a " + f.wording("node", "machine") + " with more CPUs.",
 		}}
-	case onlyRunsLonger && workload.IsBatch():
-		a.Severity = Info
-	case wait >= criticalPercent && !onlyRunsLonger:
-		a.Severity = Critical
-		a.Insights = append(a.Insights, starvationInsight)
-	case wait >= warningPercent:
-		a.Severity = Warning
 	}
 
 	return a

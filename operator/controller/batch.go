@@ -35,7 +35,8 @@ func budgetKinds() map[string]string {
 }
 
 // BatchFilter is a sink that marks a pod's throttling report as resolved if the workload's budget
-// is setting.BudgetOff, and marks the reports about latency-sensitive containers. It reads annotations on demand,
+// is setting.BudgetOff, and marks the reports about latency-sensitive containers. It passes on what an exporter has judged,
+// because that exporter has applied the annotations. It reads annotations on demand,
 // because all replicas of the operator accept reports, but only the leader lists workloads.
 type BatchFilter struct {
 	Next intake.Sink
@@ -96,7 +97,7 @@ type knownBudget struct {
 
 // Accept implements intake.Sink.
 func (f *BatchFilter) Accept(ctx context.Context, s event.Signal) error {
-	if s.Type == event.TypeCPUThrottle && !s.Resolved && s.WorkloadName != "" {
+	if s.Type == event.TypeCPUThrottle && s.Judgment == nil && !s.Resolved && s.WorkloadName != "" {
 		workload := owner.NewRef(s.Namespace, s.WorkloadKind, s.WorkloadName)
 		s.Resolved = f.budgetOf(ctx, forEvent, workload) == setting.BudgetOff
 		s.LatencySensitive = !s.Resolved && f.isSensitive(ctx, forEvent, workload, s.ContainerName)

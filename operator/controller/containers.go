@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	ctrlcontroller "sigs.k8s.io/controller-runtime/pkg/controller"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -30,16 +32,16 @@ const (
 )
 
 // containers asks the store to reconcile the finding about a workload's container when the evidence
-// of a pod changes, and when a check is due.
+// of a pod or of the week changes, and when a check is due.
 type containers struct{ Options }
 
 // addContainers registers the controller that reconciles the findings about workloads' containers.
 func addContainers(mgr manager.Manager, o Options) error {
 	enqueue := handler.TypedEnqueueRequestsFromMapFunc(func(_ context.Context, o client.Object) []finding.Container {
-		if w, ok := o.(*v1alpha1.KernelWhisper); ok && (w.Ref().IsPod() || !finding.IsReplica(w)) {
-			return nil
+		if c, ok := finding.LimitedIn(o); ok {
+			return []finding.Container{c}
 		}
-		return []finding.Container{finding.ContainerIn(o)}
+		return nil
 	})
 
 	// A workload's phase and reason determine when the next check is due.
@@ -52,7 +54,16 @@ func addContainers(mgr manager.Manager, o Options) error {
 		WithOptions(ctrlcontroller.TypedOptions[finding.Container]{MaxConcurrentReconciles: containerWorkers}).
 		Watches(&v1alpha1.KernelWhisper{}, enqueue, onUpdate(verdict.HasNews)).
 		Watches(&v1alpha1.WorkloadWhisper{}, enqueue, newSchedule).
+		WatchesRawSource(source.TypedFunc[finding.Container](o.watchWeeks)).
 		Complete(containers{o})
+}
+
+// watchWeeks runs the poller for as long as the controller runs.
+func (o Options) watchWeeks(ctx context.Context, queue workqueue.TypedRateLimitingInterface[finding.Container]) error {
+	if o.Poller != nil {
+		go o.Poller.Run(ctx, queue.Add)
+	}
+	return nil
 }
 
 // onUpdate selects all creations and deletions, and the updates that the callback selects.
@@ -64,7 +75,7 @@ func onUpdate[T client.Object](matters func(before, after T) bool) builder.Predi
 
 // Reconcile implements reconcile.TypedReconciler.
 func (r containers) Reconcile(ctx context.Context, c finding.Container) (reconcile.Result, error) {
-	requeueAfter, err := r.Store.ReconcileWorkload(ctx, c, r.Retention)
+	requeueAfter, err := r.Store.ReconcileWorkload(ctx, c)
 	switch {
 	case store.IsConflict(err):
 		requeueAfter = time.Second

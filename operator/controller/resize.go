@@ -85,6 +85,7 @@ func (r *reconciler) readResizeInput(ctx context.Context, w *v1alpha1.KernelWhis
 		Pod:        pod.Annotations,
 		Mirror:     pod.Annotations[corev1.MirrorPodAnnotationKey] != "",
 		Active:     w.Status.Phase == v1alpha1.Active,
+		IsLight:    w.Spec.Evidence.IsLight,
 		Verified:   w.Status.Reporter == r.Exporter,
 		Detected:   ptr.Deref(w.Spec.DetectedAt, metav1.Time{}).Time,
 		LimitCores: ptr.Deref(w.Spec.Evidence.CPULimitCores, 0),

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
@@ -42,9 +43,9 @@ func TestWorkloadsEndAndExpire(t *testing.T) {
 	w.Spec = v1alpha1.WorkloadWhisperSpec{WorkloadKind: "Deployment", WorkloadName: "web", ContainerName: "app"}
 	w.Status.Phase, w.Status.LastSeen = v1alpha1.Active, at(-time.Hour)
 	b := newBed(t, interceptor.Funcs{}, w, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}})
-	b.Retention = finding.Retention{TTL: 24 * time.Hour, AlertSilence: 2 * time.Hour}
+	b.Retention = finding.Retention{TTL: 24 * time.Hour}
 	b.Store = store.NewKubernetes(t.Context(), b.client, store.Options{Now: func() time.Time { return b.now() }})
-	b.Store.UseCache(b.client)
+	b.Store.UseCache(apitest.Unindexed{Reader: b.client})
 	checkAt := func(d time.Duration) time.Duration {
 		b.now = at(d).UTC
 		result, err := containers{b.Options}.Reconcile(t.Context(), finding.ContainerIn(w))
@@ -53,8 +54,7 @@ func TestWorkloadsEndAndExpire(t *testing.T) {
 		return result.RequeueAfter
 	}
 
-	assert.Equal(t, time.Minute+time.Second, checkAt(59*time.Minute), "when the alert is to be repeated")
-	checkAt(time.Hour)
+	assert.Positive(t, checkAt(time.Hour), "a resolved finding is still checked for changes of the limit")
 	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
 	b.now = at(26 * time.Hour).UTC
 	b.look(w)

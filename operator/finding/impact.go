@@ -10,6 +10,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // A finding stores the exporter's verdict as its impact. It keeps the worst harm as its peak, because an exporter forgets
@@ -17,7 +18,7 @@ import (
 
 // takeImpact stores the impact of a signal whose evidence the finding has just taken.
 func takeImpact(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
-	current := f.OfLimit
+	current := f.Impact
 	if current == nil {
 		current = harm.OfPod(w)
 	}
@@ -53,7 +54,25 @@ func raisePeak(st *v1alpha1.KernelWhisperStatus, current *v1alpha1.Impact, s eve
 
 	if harm.CompareSize(reported, st.Peak) <= 0 {
 		st.Peak = reported
+		st.AtPeak = loadAtPeak(s.Verdict())
 	}
+}
+
+// loadAtPeak returns nil unless the verdict, which may be nil, has that load.
+func loadAtPeak(v *event.Verdict) *v1alpha1.PeakLoad {
+	if v == nil || v.AtPeak == nil {
+		return nil
+	}
+
+	load := v1alpha1.PeakLoad(*v.AtPeak)
+	load.ThrottlePercentage = workload.Round(load.ThrottlePercentage)
+	load.CPUUsageCores = workload.Round(load.CPUUsageCores)
+	for _, value := range []**float64{&load.RequestsPerSecond, &load.SlowestRequestsSeconds} {
+		if *value != nil {
+			*value = new(workload.Round(**value))
+		}
+	}
+	return &load
 }
 
 // expirePeak forgets harm that is a day old, or that a signal's limit or settings have made irrelevant. It must be called
@@ -72,6 +91,7 @@ func expirePeak(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
 
 	if wasFixed || isOld || isExcused {
 		w.Status.Peak = nil
+		w.Status.AtPeak = nil
 	}
 }
 

@@ -1,12 +1,11 @@
 package finding
 
 import (
-	"slices"
-
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // IsReplica reports whether w is a finding about a replica of a workload that is throttled, or that
@@ -48,87 +47,38 @@ func ContainerIn(whisper any) Container {
 	return Container{}
 }
 
-// ShareLimit makes a replica's finding recommend the same CPU limit as the other replicas, and
-// reports whether the status changed. The evidence keeps the limit that was computed for the pod
-// alone. The workload's finding reads only that evidence, so a shared limit never flows back.
-//
-// The limit comes from the workload's finding. Until that finding recommends more than the pod's
-// current limit, ShareLimit uses the highest recommendation of any replica with the same current
-// limit. The argument whispers may include an earlier version of w, so that the limit does not fall
-// while the finding lasts.
-func ShareLimit(w *v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper, whispers []*v1alpha1.KernelWhisper) bool {
-	if !IsReplica(w) {
+// ID returns the identity of the finding about the container.
+func (c Container) ID() workload.ID {
+	return workload.ID{Namespace: c.Workload.Namespace, Kind: c.Workload.Kind, Name: c.Workload.Name, Container: c.Name}
+}
+
+// ShareLimit copies the limit of a workload's finding, which may be nil, into the finding of a replica. It reports
+// whether the status changed. The evidence keeps the limit that was computed for the pod alone. The workload's
+// finding reads only that evidence, so a shared limit never flows back.
+func ShareLimit(w *v1alpha1.KernelWhisper, of *v1alpha1.WorkloadWhisper) bool {
+	if of == nil || of.Status.Phase != v1alpha1.Active || of.Spec.Unverified || !IsReplica(w) {
 		return false
 	}
 
-	current := *advice.OfWhisper(w).CPULimit()
-	shared := highestRecommendation(w, current, workloadStatuses(w, workloads))
-	if shared == nil {
-		shared = highestRecommendation(w, current, replicaStatuses(w, current, whispers))
-	}
-	if shared == nil || shared.SuggestedValue == w.Status.Columns.SetTo {
+	// The limit is read from the status, which users can't write. A finding with a verified reporter can
+	// trigger a resize, so it needs a verified reporter for that limit too.
+	decision, isDecided := of.Status.Decision()
+	isTrusted := of.Status.Reporter != "" || w.Status.Reporter == ""
+	if !isDecided || !isTrusted || decision.Cores() <= *advice.OfWhisper(w).CPULimit() || decision.String() == w.Status.Columns.SetTo {
 		return false
 	}
 
-	w.Status.Recommendations = advice.ForReplicas(advice.OfWhisper(w), *shared)
+	w.Status.Recommendations = advice.ForReplicas(advice.OfWhisper(w), *v1alpha1.ForCPULimit(of.Status.Recommendations))
 	setColumns(w)
 
 	return true
 }
 
-// workloadStatuses returns the statuses of the active, verified workload findings about w's container.
-func workloadStatuses(w *v1alpha1.KernelWhisper, workloads []*v1alpha1.WorkloadWhisper) (statuses []*v1alpha1.FindingStatus) {
-	container := ContainerIn(w)
-	for _, other := range workloads {
-		if other.Status.Phase == v1alpha1.Active && !other.Spec.Unverified && ContainerIn(other) == container {
-			statuses = append(statuses, &other.Status.FindingStatus)
-		}
+// LimitedIn is like ContainerIn, but the result ok is false if the finding has no effect on a workload's answer.
+func LimitedIn(whisper any) (_ Container, ok bool) {
+	w, isAboutPod := whisper.(*v1alpha1.KernelWhisper)
+	if isAboutPod && (w.Ref().IsPod() || w.Spec.SignalType != event.TypeCPUThrottle && w.Spec.SignalType != event.TypeContainerRestart) {
+		return Container{}, false
 	}
-	return statuses
-}
-
-// replicaStatuses returns the statuses of the findings, including w, that are about replicas of w's
-// container with the given CPU limit.
-func replicaStatuses(w *v1alpha1.KernelWhisper, limitCores float64, whispers []*v1alpha1.KernelWhisper) (statuses []*v1alpha1.FindingStatus) {
-	container := ContainerIn(w)
-	for _, replica := range slices.Concat(whispers, []*v1alpha1.KernelWhisper{w}) {
-		hasOutdatedStatus := replica != w && NeedsAnalysis(replica)
-		if ContainerIn(replica) != container || !IsReplica(replica) || hasOutdatedStatus {
-			continue
-		}
-
-		// Skip a finding if the exporter recommended no limit for it, because the finding's
-		// suggested limit is then only a rough bound.
-		e := &replica.Spec.Evidence
-		atLimit := e.CPULimitCores != nil && event.SameLimit(*e.CPULimitCores, limitCores)
-		if atLimit && e.RecommendedCPULimitCores != nil {
-			statuses = append(statuses, &replica.Status.FindingStatus)
-		}
-	}
-
-	return statuses
-}
-
-// highestRecommendation returns the recommendation with the highest CPU limit that w may take from
-// the candidates, or nil if no limit is above currentCores. Limits are read from the status, because
-// users can't write the status.
-func highestRecommendation(w *v1alpha1.KernelWhisper, currentCores float64, candidates []*v1alpha1.FindingStatus) *v1alpha1.Recommendation {
-	var best *v1alpha1.Recommendation
-	highest := currentCores
-
-	for _, status := range candidates {
-		// A finding with a verified reporter can trigger a resize, so it takes limits only from
-		// findings that also have a verified reporter.
-		needsVerifiedReporter := w.Status.Reporter != ""
-		hasVerifiedReporter := status.Reporter != ""
-		isTrusted := hasVerifiedReporter || !needsVerifiedReporter
-
-		decision, ok := status.Decision()
-		if ok && isTrusted && decision.Cores() > highest {
-			best = v1alpha1.ForCPULimit(status.Recommendations)
-			highest = decision.Cores()
-		}
-	}
-
-	return best
+	return ContainerIn(whisper), true
 }

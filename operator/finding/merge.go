@@ -243,6 +243,7 @@ func mergeEvidence(w *v1alpha1.KernelWhisper, s event.Signal, crashLoop bool) {
 func recordSource(st *v1alpha1.KernelWhisperStatus, s event.Signal, observed time.Time, firesUntil *metav1.MicroTime) {
 	setSource(st, s.Source, !s.Resolved, observed)
 	source := sourceOf(st, s.Source)
+	source.FromReport = s.FromReport
 	if !s.Resolved && !s.EndsAt.IsZero() {
 		source.EndsAt = new(metav1.NewMicroTime(s.EndsAt.UTC().Truncate(time.Microsecond)))
 	}
@@ -379,7 +380,7 @@ func setEvidence(w *v1alpha1.KernelWhisper, s event.Signal, f advice.Finding) {
 		f.Evidence.Reported = mergeReported(w.Spec.Evidence.Reported, f.Evidence.Reported...)
 	}
 	hasSameLimit := ptr.Equal(w.Spec.Evidence.CPULimitCores, f.Evidence.CPULimitCores)
-	if w.Status.Phase == v1alpha1.Active && hasSameLimit && w.Spec.Source == f.Source {
+	if w.Status.Phase == v1alpha1.Active && hasSameLimit && w.Spec.Source == f.Source && !f.IsRated {
 		f.Severity = w.Spec.Severity
 	}
 	a := advice.For(f)

@@ -32,8 +32,8 @@ func looksGenerated(o metav1.Object) bool {
 		id := Key{Subject: subject, Signal: string(o.Spec.SignalType), Alert: o.Spec.AlertName}
 		return o.Spec.Source != v1alpha1.SourceManual && slices.Contains(id.WhisperNames(), o.Name)
 	case *v1alpha1.WorkloadWhisper:
-		r := workload.Report{Namespace: o.Namespace, Kind: o.Spec.WorkloadKind, Name: o.Spec.WorkloadName, Container: o.Spec.ContainerName}
-		return o.Name == r.ObjectName()
+		id := workload.ID{Namespace: o.Namespace, Kind: o.Spec.WorkloadKind, Name: o.Spec.WorkloadName, Container: o.Spec.ContainerName}
+		return o.Name == id.ObjectName()
 	case *v1alpha1.PodBirthCertificate:
 		id := Key{Subject: event.Subject{Pod: o.Spec.PodName}, Signal: event.TypePodCreation}
 		return o.Name == id.BirthName()

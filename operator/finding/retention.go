@@ -4,13 +4,10 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
-	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // Retention defines how long objects are kept, and how long the last report of each source remains
@@ -23,8 +20,8 @@ type Retention struct {
 	// applies.
 	ResolvedTTL time.Duration
 	// Silence is how long a report of the exporter remains valid without being repeated. The
-	// exporter repeats a report every five minutes while the condition holds. If the exporter
-	// restarts or its node is removed, nothing else resolves its earlier reports. 0 disables the
+	// exporter renews a report every five minutes while the condition holds. If the exporter
+	// is down or its node is removed, nothing else resolves its earlier reports. 0 disables the
 	// timeout.
 	Silence time.Duration
 	// AlertSilence is how long an alert from Alertmanager remains valid without being repeated.
@@ -32,9 +29,8 @@ type Retention struct {
 	// that was silenced, muted or inhibited in the meantime. Nor does it resolve an alert after
 	// losing its notification log. 0 disables the timeout.
 	AlertSilence time.Duration
-	// Polled is true if the operator queries Prometheus for workload metrics. Findings that are
-	// based on these metrics do not time out.
-	Polled bool
+	// ListeningSince is when this leader began to receive reports. Silence before that time does not count.
+	ListeningSince time.Time
 }
 
 // silentAt returns the time at which a source's report expires if the report is not repeated. The
@@ -61,25 +57,20 @@ func (r Retention) silentAt(st *v1alpha1.KernelWhisperStatus, source *v1alpha1.S
 		return time.Time{}
 	}
 
+	if r.ListeningSince.After(last) {
+		last = r.ListeningSince
+	}
 	return last.Add(silence)
 }
 
 // SilentAt returns the earliest time at which a report about the finding expires. The zero time
 // means never.
-func (r Retention) SilentAt(o client.Object) time.Time {
-	var first time.Time
-	switch w := o.(type) {
-	case *v1alpha1.KernelWhisper:
-		for i := range w.Status.Sources {
-			at := r.silentAt(&w.Status, &w.Status.Sources[i])
-			isEarliest := first.IsZero() || at.Before(first)
-			if !at.IsZero() && isEarliest {
-				first = at
-			}
-		}
-	case *v1alpha1.WorkloadWhisper:
-		if basis, active := verdict.Basis(w); active {
-			first = verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}.SilentAt(basis)
+func (r Retention) SilentAt(w *v1alpha1.KernelWhisper) (first time.Time) {
+	for i := range w.Status.Sources {
+		at := r.silentAt(&w.Status, &w.Status.Sources[i])
+		isEarliest := first.IsZero() || at.Before(first)
+		if !at.IsZero() && isEarliest {
+			first = at
 		}
 	}
 
@@ -87,30 +78,14 @@ func (r Retention) SilentAt(o client.Object) time.Time {
 }
 
 // EndSilent ends the finding's reports that were not repeated in time, and reports whether it ended
-// any. A KernelWhisper becomes Resolved unless another source still reports the problem.
-func (r Retention) EndSilent(o client.Object, now time.Time) bool {
-	if at := r.SilentAt(o); at.IsZero() || now.Before(at) {
+// any. The finding becomes Resolved unless another source still reports the problem.
+func (r Retention) EndSilent(w *v1alpha1.KernelWhisper, now time.Time) bool {
+	if at := r.SilentAt(w); at.IsZero() || now.Before(at) {
 		return false
 	}
 
-	if w, ok := o.(*v1alpha1.WorkloadWhisper); ok {
-		r.reevaluateWorkload(w, now)
-	} else {
-		r.endSilentSources(o.(*v1alpha1.KernelWhisper), now)
-	}
-
+	r.endSilentSources(w, now)
 	return true
-}
-
-// reevaluateWorkload updates a workload's finding without new evidence, so that expired reports end.
-func (r Retention) reevaluateWorkload(w *v1alpha1.WorkloadWhisper, now time.Time) {
-	config := verdict.Config{Polled: r.Polled, AlertSilence: r.AlertSilence}
-	in := verdict.Input{Config: config, Previous: w, Now: now}
-	// A firing report without a finding neither begins nor ends a problem.
-	emptyReport := workload.Report{Kind: w.Spec.WorkloadKind, Firing: true}
-
-	next, _ := workload.Next(in, workload.Template{}, emptyReport)
-	*w = *next
 }
 
 // endSilentSources ends the expired reports, and resolves the finding if no active report remains.

@@ -21,26 +21,8 @@ func (in *Intake) newEventHandler(source event.Source) bodyHandler {
 		}
 
 		results := in.storeAndCount(ctx, endpoint, signals, nil)
-		switch {
-		case results.count[event.ResultFailed] > 0:
-			return "", results.retryableError(len(signals))
-		case results.count[event.ResultInvalid] > 0:
-			status := http.StatusUnprocessableEntity
-			if errors.Is(results.firstErr[event.ResultInvalid], event.ErrForbidden) {
-				status = http.StatusForbidden
-			}
-
-			return "", &Refusal{
-				Status: status,
-				Reason: "unstorable",
-				Err:    fmt.Errorf("%d of %d can't be stored: %w", results.count[event.ResultInvalid], len(signals), results.firstErr[event.ResultInvalid]),
-			}
-		case results.count[event.ResultCapped] > 0:
-			return "", &Refusal{
-				Status: http.StatusTooManyRequests,
-				Reason: "capped",
-				Err:    fmt.Errorf("%d of %d were rejected: %w", results.count[event.ResultCapped], len(signals), results.firstErr[event.ResultCapped]),
-			}
+		if refusal := results.refusal(len(signals)); refusal != nil {
+			return "", refusal
 		}
 
 		if len(signals) == 1 {
@@ -50,4 +32,30 @@ func (in *Intake) newEventHandler(source event.Source) bodyHandler {
 
 		return fmt.Sprintf("%d events are stored", len(signals)), nil
 	}
+}
+
+// refusal returns nil if all events were stored.
+func (t tally) refusal(total int) *Refusal {
+	switch {
+	case t.count[event.ResultFailed] > 0:
+		return t.retryableError(total)
+	case t.count[event.ResultInvalid] > 0:
+		status := http.StatusUnprocessableEntity
+		if errors.Is(t.firstErr[event.ResultInvalid], event.ErrForbidden) {
+			status = http.StatusForbidden
+		}
+		return &Refusal{
+			Status: status,
+			Reason: "unstorable",
+			Err:    fmt.Errorf("%d of %d can't be stored: %w", t.count[event.ResultInvalid], total, t.firstErr[event.ResultInvalid]),
+		}
+	case t.count[event.ResultCapped] > 0:
+		return &Refusal{
+			Status: http.StatusTooManyRequests,
+			Reason: "capped",
+			Err:    fmt.Errorf("%d of %d were rejected: %w", t.count[event.ResultCapped], total, t.firstErr[event.ResultCapped]),
+		}
+	}
+
+	return nil
 }

@@ -21,6 +21,8 @@ type Refusal struct {
 	Reason string // value of the metric's label "reason"
 	Err    error
 	Retry  time.Duration // value of the Retry-After header; 0 omits the header
+	// Pending is nil except for a report. It then has the indexes of the events that are still to be stored.
+	Pending []int
 }
 
 func (r *Refusal) Error() string { return r.Err.Error() }
@@ -84,7 +86,7 @@ func (r *Refusal) Write(w http.ResponseWriter) {
 		w.Header().Set("Retry-After", strconv.Itoa(int(r.Retry.Seconds())))
 	}
 
-	writeReply(w, r.Status, reply{Status: "error", Message: r.Error(), Field: r.invalidField()})
+	writeReply(w, r.Status, reply{Status: "error", Message: r.Error(), Field: r.invalidField(), Pending: r.Pending})
 }
 
 // reply is the body of every response.
@@ -92,6 +94,7 @@ type reply struct {
 	Status  string `json:"status"` // accepted or error
 	Message string `json:"message"`
 	Field   string `json:"field,omitempty"`
+	Pending []int  `json:"pending,omitzero"`
 }
 
 func writeReply(w http.ResponseWriter, status int, body reply) {

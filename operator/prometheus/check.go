@@ -118,12 +118,6 @@ func (p *Poller) concludePoll(ctx context.Context, of cluster, err error, at tim
 	return &outcome{problemOf(err), at}
 }
 
-// HasFailed reports whether the last poll had a problem. Unlike Check, it sends no query.
-func (p *Poller) HasFailed() bool {
-	last := p.outcome.Load()
-	return last != nil && last.problem != nil
-}
-
 // Check returns the problem of the last poll, or nil if that poll succeeded. A replica that is not
 // the leader has no recent poll. On such a replica, Check runs the queries of a poll without
 // storing findings.
@@ -138,8 +132,8 @@ func (p *Poller) Check(ctx context.Context) *Problem {
 
 	found, err := p.Client.locateCluster(ctx, p.identity(), now)
 	if err == nil {
-		hasProblem := func(_ container, m measurements) bool { return m.judge(nil).found != "" }
-		_, err = p.Client.readMeasurements(ctx, selectSeries(found, "", p.Window), now, hasProblem, nil)
+		hasProblem := func(_ container, m *measurements) bool { return m.showsProblem() }
+		_, err = p.Client.readMeasurements(ctx, selectSeries(found, ""), now, hasProblem, func(query, error) {})
 	}
 
 	if err == nil {

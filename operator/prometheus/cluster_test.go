@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
 // labelSets parses sets such as "a=1 b=2 | a=3". A set may be empty.
@@ -105,7 +106,7 @@ func (s *sharedStore) poller(t *testing.T, parameters string, now *time.Time) (*
 	require.NoError(t, err)
 	var pods []string
 	return New(Options{
-		Client: client, PodUID: "own", Window: time.Hour, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return *now },
+		Client: client, PodUID: "own", Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return *now },
 		Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return nil, nil },
 		Alerts: func(_ context.Context, firing []Alert) error {
 			pods = nil
@@ -146,7 +147,7 @@ func TestOnlyOwnAlertsAreRead(t *testing.T) {
 		"the rules API ignores filters": {want: "a", parameters: "?extra_label=env=prod", store: sharedStore{exporters: "env=prod", rules: rule("", "b"), series: firing + "env=prod pod=a"}},
 	} {
 		poller, pods := c.store.poller(t, c.parameters, new(time.Now()))
-		poller.Poll(t.Context())
+		poller.Poll(t.Context(), func(finding.Container) {})
 		assert.Equal(t, c.want, strings.Join(*pods, " "), name)
 	}
 }
@@ -172,7 +173,7 @@ func TestAnUnconfiguredClusterLabelIsRejected(t *testing.T) {
 func TestSentAlertsOfOtherClusters(t *testing.T) {
 	store := sharedStore{exporters: "cluster=prod | cluster=staging", own: "cluster=prod"}
 	poller, _ := store.poller(t, "", new(time.Now()))
-	poller.Poll(t.Context())
+	poller.Poll(t.Context(), func(finding.Container) {})
 	for value, want := range map[string]bool{"prod": false, "": false, "staging": true} {
 		assert.Equal(t, want, poller.IsOfOtherCluster(t.Context(), map[string]string{"cluster": value}), value)
 	}
@@ -189,15 +190,15 @@ func TestCheckReportsTheLastPoll(t *testing.T) {
 
 	store.rejected = ""
 	assert.NotNil(t, poller.Check(t.Context()), "until the next poll")
-	poller.Poll(t.Context())
+	poller.Poll(t.Context(), func(finding.Container) {})
 	assert.Nil(t, poller.Check(t.Context()))
 
 	store.own = ""
-	poller.Poll(t.Context())
+	poller.Poll(t.Context(), func(finding.Container) {})
 	assert.Nil(t, poller.Check(t.Context()), "the cluster stays known while the exporter on the operator's node is down")
 
 	store.rejected = "ALERTS"
-	poller.Poll(t.Context())
+	poller.Poll(t.Context(), func(finding.Container) {})
 	require.NotNil(t, poller.Check(t.Context()))
 	assert.Contains(t, poller.Check(t.Context()).What, "about alerts")
 }

@@ -43,7 +43,7 @@ func (p *Poller) CheckRetention(ctx context.Context) *Problem {
 		return nil
 	}
 
-	s := selectSeries(of, "", p.Window)
+	s := selectSeries(of, "")
 	if covered, err := p.Client.Query(ctx, "count("+s.coveredWeek()+")", now); err != nil || len(covered) > 0 {
 		return nil
 	}

@@ -14,6 +14,7 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
 const longInterval = 10 * time.Minute
@@ -34,9 +35,7 @@ func TestFindingsWithALongInterval(t *testing.T) {
 	b.limit = 1
 	b.pass(10, nil)
 	assert.Equal(t, "LimitTooLow Resolved", b.phase)
-	b.pass(20, nil)
 	require.Len(t, b.finding().Status.Changes, 1)
-	assert.NotNil(t, b.finding().Status.Changes[0].MeasuredPercentage)
 	assert.Equal(t, 2, b.changes)
 }
 
@@ -49,7 +48,7 @@ func TestAlertsAreRepeatedBetweenPolls(t *testing.T) {
 		polls := 0
 		lastReport := time.Now()
 		poller := New(Options{
-			Client: client, Window: time.Hour, Interval: longInterval, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: time.Now,
+			Client: client, Interval: longInterval, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: time.Now,
 			Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
 				polls++
 				return nil, nil
@@ -64,7 +63,7 @@ func TestAlertsAreRepeatedBetweenPolls(t *testing.T) {
 
 		ctx, cancel := context.WithTimeout(t.Context(), 25*time.Minute)
 		defer cancel()
-		require.NoError(t, poller.Start(ctx))
+		poller.Run(ctx, func(finding.Container) {})
 		assert.Equal(t, 3, polls)
 	})
 }

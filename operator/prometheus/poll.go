@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/kernel-gossip/kernel-gossip/internal/input"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 )
 
-// Poll queries Prometheus once and updates the findings. It identifies the cluster first, because
+// Poll queries Prometheus once. It identifies the cluster first, because
 // Prometheus may also have the alerts and workloads of other clusters.
-func (p *Poller) Poll(ctx context.Context) {
+func (p *Poller) Poll(ctx context.Context, changed func(finding.Container)) {
 	now := p.Now()
 	found, err := p.Client.locateCluster(ctx, p.identity(), now)
 	var alertsErr error
@@ -30,7 +31,7 @@ func (p *Poller) Poll(ctx context.Context) {
 	p.warnOnError(ctx, "Failed to update the findings about firing alerts; retrying in the next poll", errors.Join(alertsErr, reportErr))
 
 	if err == nil {
-		err = p.pollWorkloads(ctx, now)
+		err = p.pollWorkloads(ctx, now, changed)
 	}
 	p.warnOnError(ctx, "Failed to update the findings about workloads; retrying in the next poll", err)
 
@@ -68,10 +69,9 @@ func (p *Poller) countFailure(ctx context.Context, about string) {
 
 // readWorkloads returns the metrics of this cluster's workloads. The callback wanted selects the containers for
 // which the detail queries run too.
-func (p *Poller) readWorkloads(ctx context.Context, at time.Time, wanted func(container, measurements) bool) (containers, error) {
+func (p *Poller) readWorkloads(ctx context.Context, at time.Time, wanted func(container, *measurements) bool) (containers, error) {
 	const allNamespaces = ""
-	s := selectSeries(p.cluster, allNamespaces, p.Window)
-	s.includeIdle = true
+	s := selectSeries(p.cluster, allNamespaces)
 	return p.Client.readMeasurements(ctx, s, at, wanted, func(q query, err error) {
 		p.countFailure(ctx, q.about)
 		if q.optional {

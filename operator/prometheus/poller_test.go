@@ -16,14 +16,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 // mock responds as Prometheus does, with the metrics of one Deployment.
 type mock struct {
 	limit, enough, hours float64 // A limit of 0 means that Prometheus has no data.
-	untold               float64 // share of periods with unknown demand
 	status               int     // HTTP status of the response
 	warning              string
 	rules                string
@@ -59,20 +60,12 @@ func (m *mock) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case strings.Contains(q, "_limit_costly_"):
 		put(0.2)
 	case strings.Contains(q, "_untold_periods_total"):
-		put(m.untold)
+		put(0)
 	case strings.Contains(q, ":ended"):
 	case strings.HasPrefix(q, "min by"):
 		put(m.limit)
 	case strings.Contains(q, "observed_hours") && !strings.Contains(q, "week_covered"):
 		put(m.hours)
-	case strings.HasPrefix(q, "time()"):
-		put(3600, "limit", fmt.Sprint(m.limit))
-	case strings.HasPrefix(q, "sum by"):
-		for counter, increase := range map[string]float64{"cpu_periods_total": 1000, "cpu_throttled_periods_total": 800, "cpu_throttled_seconds_total": 40} {
-			if strings.Contains(q, counter) {
-				put(increase, "limit", fmt.Sprint(m.limit))
-			}
-		}
 	case strings.HasPrefix(q, "ALERTS") && !strings.Contains(m.rules, "alerts"):
 		put(1, "alertname", "CPUThrottlingHigh", "pod", "web-0", "alertstate", "firing")
 	}
@@ -100,7 +93,7 @@ func newBed(t *testing.T) *bed {
 	b := &bed{T: t, now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
 	b.mock = mock{limit: 0.2, enough: 1, hours: 30, rules: `{"status":"success","data":{"groups":[]}}`}
 	var err error
-	b.dir, err = store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: func() time.Time { return b.now }, Polled: true})
+	b.dir, err = store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: func() time.Time { return b.now }})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = b.dir.Close() })
 	b.start()
@@ -115,9 +108,10 @@ func (b *bed) start() {
 	require.NoError(b, err)
 	client.client.(*requester).pause = 0 // the minutes are simulated
 	b.poller = New(Options{
-		Client: client, Window: time.Hour, Workloads: b.workloads, Store: b.dir, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return b.now },
+		Client: client, Workloads: b.workloads, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return b.now },
 		Alerts: func(_ context.Context, firing []Alert) error { b.alerts = firing; return nil },
 	})
+	b.dir.UseWeeks(b.poller.Week)
 }
 
 func (b *bed) workloads(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
@@ -133,9 +127,12 @@ func (b *bed) pass(minutes int, step func(minute int)) {
 			step(i)
 		}
 		if b.now.Truncate(b.poller.Interval).Equal(b.now) {
-			b.poller.Poll(b.Context())
+			b.poller.Poll(b.Context(), func(c finding.Container) {
+				_, err := b.dir.ReconcileWorkload(b.Context(), c)
+				require.NoError(b, err)
+			})
 		}
-		require.NoError(b, b.dir.Reconcile(b.Context(), finding.Retention{AlertSilence: 135 * time.Minute, Polled: true}))
+		require.NoError(b, b.dir.Reconcile(b.Context(), finding.Retention{}))
 		b.now = b.now.Add(time.Minute)
 		phase := ""
 		if w := b.finding(); w != nil {
@@ -156,11 +153,9 @@ func (b *bed) finding() *v1alpha1.WorkloadWhisper {
 	return all[0]
 }
 
-// A finding begins and ends only after successful queries have shown the change for a while.
+// A finding ends only after a successful query has shown the change.
 func TestFindings(t *testing.T) {
 	b := newBed(t)
-	b.pass(2, nil)
-	assert.Empty(t, b.phase, "the finding has not begun yet")
 	b.pass(1, nil)
 	assert.Equal(t, "LimitTooLow Active", b.phase)
 
@@ -181,56 +176,23 @@ func TestFindings(t *testing.T) {
 	assert.Equal(t, "LimitTooLow Active", b.phase)
 
 	b.enough = 0.2 // The load has decreased.
-	b.pass(10, nil)
-	assert.Equal(t, "LimitTooLow Active", b.phase)
 	b.pass(1, nil)
 	assert.Equal(t, "LimitTooLow Resolved", b.phase)
 }
 
-// The poller forgets a workload that ended before it had a finding.
-func TestEndedWorkloads(t *testing.T) {
-	b := newBed(t)
-	b.pass(1, nil)
-	require.Len(t, b.poller.pendingChanges, 1)
-	b.limit = 0
-	b.pass(1, nil)
-	assert.Empty(t, b.poller.pendingChanges)
-}
-
-// The recommended limit comes from the exporters, even while the demand is unknown.
 func TestLimitComesFromExporters(t *testing.T) {
-	for finding, untold := range map[v1alpha1.Finding]float64{v1alpha1.LimitTooLow: 0, v1alpha1.LimitUntold: 1} {
-		b := newBed(t)
-		b.untold = untold
-		b.pass(5, nil)
-		require.Equal(t, finding, b.finding().Spec.Finding)
-		r := b.finding().Status.Recommendations[0]
-		assert.Equal(t, "1000m", r.SuggestedValue)
-		require.NotNil(t, r.Predicted)
-		assert.Equal(t, []float64{0.8, 0.01}, []float64{r.Predicted.BeforeRatio, r.Predicted.AfterRatio})
-		b.limit = 1 // Apply the recommended limit.
-		b.pass(1, nil)
-		assert.Equal(t, v1alpha1.Resolved, b.finding().Status.Phase)
-	}
-}
-
-// A limit change is recorded immediately, and its effect is recorded ten minutes later.
-func TestChangesOfTheLimit(t *testing.T) {
 	b := newBed(t)
 	b.pass(5, nil)
+	assert.Equal(t, "1000m", b.finding().Status.Columns.SetTo)
+
 	b.limit = 1
-	b.pass(10, nil)
-	require.Len(t, b.finding().Status.Changes, 1)
-	assert.Nil(t, b.finding().Status.Changes[0].MeasuredPercentage)
-	assert.Equal(t, new(80.0), b.finding().Status.Changes[0].InterimPercentage)
-	b.pass(2, nil)
-	require.Len(t, b.finding().Status.Changes, 1)
-	assert.Equal(t, new(80.0), b.finding().Status.Changes[0].MeasuredPercentage)
-	assert.Equal(t, new(0.05), b.finding().Status.Changes[0].MeasuredStopSeconds)
+	b.pass(1, nil)
 	assert.Equal(t, "LimitTooLow Resolved", b.phase)
+	require.Len(t, b.finding().Status.Changes, 1)
+
 	b.limit = 2
 	b.pass(1, nil)
-	assert.Len(t, b.finding().Status.Changes, 2, "changes are also recorded for a resolved finding")
+	assert.Len(t, b.finding().Status.Changes, 1, "Prometheus is not queried for a resolved finding")
 }
 
 // A server without rules provides its alerts as the series ALERTS. A failed query resolves no
@@ -261,22 +223,30 @@ func TestAlerts(t *testing.T) {
 	assert.Empty(t, b.alerts)
 }
 
-// After an exporter's outage, the first query result does not end a finding immediately.
-func TestMissingSeriesDoNotResolveFindings(t *testing.T) {
-	p, c, now := newBed(t).poller, container{"shop", "Deployment", "web", "app"}, time.Now()
-	assert.False(t, p.hasLasted(c, absent, goneAfter, now))
-	assert.False(t, p.hasLasted(c, "", endsAfter, now.Add(time.Hour)))
-	assert.True(t, p.hasLasted(c, "", endsAfter, now.Add(time.Hour+endsAfter)))
+func TestMissingSeriesResolveAFindingOnlyAfterHours(t *testing.T) {
+	c := finding.Container{Workload: owner.NewRef("shop", "Deployment", "web"), Name: "app"}
+	began := time.Now()
+	w := weeks{c: {&verdict.Week{}, began}}
+
+	w.keepMissing(c, w[c], began)
+	w.keepMissing(c, w[c], began.Add(goneAfter-time.Minute))
+	assert.True(t, w[c].IsUnknown)
+
+	w.keepMissing(c, w[c], began.Add(goneAfter))
+	assert.Nil(t, w[c].Week)
 }
 
 // An earlier release recommended a lower limit after a day. Such a finding ends with the first poll.
 func TestALowerLimitWithoutAWeekIsWithdrawn(t *testing.T) {
 	b := newBed(t)
 	b.limit, b.enough = 4, 1
-	r := container{"shop", "Deployment", "web", "app"}.newReport()
-	r.Finding, r.Firing, r.Started = v1alpha1.LimitTooHigh, true, b.now
-	r.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(0.0), CPULimitCores: new(4.0), NeededCPULimitCores: new(1.0), ObservedHours: new(25.0)}
-	require.NoError(t, b.dir.AcceptWorkload(t.Context(), r))
+	b.dir.UseWeeks(func(finding.Container) *verdict.Week {
+		return &verdict.Week{ReadAt: b.now, Kind: "Deployment", MayLower: true, Evidence: v1alpha1.WorkloadEvidence{CPULimitCores: new(4.0), NeededCPULimitCores: new(1.0), ObservedHours: new(25.0)}}
+	})
+	_, err := b.dir.ReconcileWorkload(t.Context(), finding.Container{Workload: owner.NewRef("shop", "Deployment", "web"), Name: "app"})
+	require.NoError(t, err)
+
+	b.start()
 	b.pass(1, nil)
 	assert.Equal(t, "LimitTooHigh Resolved", b.phase)
 	b.pass(5, nil)

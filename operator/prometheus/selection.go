@@ -25,23 +25,19 @@ const maxPatternBytes = 280
 
 // selection selects the series of a cluster and a namespace, and builds the parts of queries.
 type selection struct {
-	node    string        // matchers for the series about nodes
-	own     string        // matchers for the exporters' series about containers
-	grouped string        // like s.own, but for series that have the label "workload"
-	window  time.Duration // the time over which throttling is averaged
+	node    string // matchers for the series about nodes
+	own     string // matchers for the exporters' series about containers
+	grouped string // like s.own, but for series that have the label "workload"
 	// longLived has the matchers for the workloads that have a history, although their kind does not
 	// run again. It is empty if there are none.
 	longLived string
-	// If includeIdle is true, the selection includes containers that ran in the last week but have
-	// no running replica.
-	includeIdle bool
 	// afterRun is true if the queries are evaluated at a time just after the last replica ended.
 	afterRun bool
 }
 
 // selectSeries selects a cluster's series in a namespace, or in all namespaces ("").
-func selectSeries(of cluster, namespace string, window time.Duration) selection {
-	s := selection{node: of.matchers(), own: of.matchers(), window: window}
+func selectSeries(of cluster, namespace string) selection {
+	s := selection{node: of.matchers(), own: of.matchers()}
 	if namespace != "" {
 		s.own += fmt.Sprintf(",namespace=%q", namespace)
 	}
@@ -150,7 +146,7 @@ func (s selection) withLongLived(all containers) selection {
 	const minHours = 2
 	var kinds, names []string
 	for c, m := range all {
-		if !c.newReport().Ref().IsRecurring() && value(m.ObservedHours) >= minHours {
+		if !c.id().Ref().IsRecurring() && value(m.ObservedHours) >= minHours {
 			kinds = append(kinds, "(?i:"+c.kind+")")
 			names = append(names, regexp.QuoteMeta(c.workload))
 		}

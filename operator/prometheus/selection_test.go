@@ -3,7 +3,6 @@ package prometheus
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 )
@@ -32,7 +31,7 @@ func TestBatchesKeepTheirMatchers(t *testing.T) {
 		var batched []container
 		for _, batch := range batches {
 			batched = append(batched, batch.ids()...)
-			narrowed := selectSeries(cluster{}, "", time.Hour).narrowTo(batch.ids())
+			narrowed := selectSeries(cluster{}, "").narrowTo(batch.ids())
 			assert.Contains(t, narrowed.own, "namespace=~", name)
 			if c.wantWorkloadMatcher {
 				assert.Contains(t, narrowed.grouped, "workload=~", name)

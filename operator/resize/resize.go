@@ -128,6 +128,7 @@ type Input struct {
 
 	// The following fields come from the KernelWhisper.
 	Active     bool
+	IsLight    bool // the throttling does no measured harm, and affects few periods
 	Verified   bool // the pod's last report came with an exporter's token
 	Detected   time.Time
 	LimitCores float64 // the limit observed in the kernel; 0 if unknown
@@ -288,7 +289,7 @@ func keepOrRollBack(step State, measured float64) Decision {
 
 // decideNextStep decides whether to raise the limit.
 func decideNextStep(cfg Config, in Input) Decision {
-	if !Wanted(in.Pod, in.Namespace) || !in.Active {
+	if !Wanted(in.Pod, in.Namespace) || !in.Active || in.IsLight {
 		return Decision{}
 	}
 

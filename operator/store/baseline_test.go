@@ -26,7 +26,7 @@ import (
 const baseline = "testdata/c8c4e12b"
 
 // conclusion matches the fields that an operator decides again from the evidence.
-var conclusion = regexp.MustCompile(`insights|severity|recommendations|columns|conditions|patch|[gG]eneration`)
+var conclusion = regexp.MustCompile(`insights|severity|recommendations|columns|conditions|patch|[gG]eneration|worstReplica.periodSeconds`)
 
 // fields returns the leaves of a YAML document by path.
 func fields(t *testing.T, content []byte) map[string]any {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -129,7 +130,7 @@ func (d *Directory) Reconcile(ctx context.Context, keep finding.Retention) error
 	all, err := d.Findings(ctx)
 	errs := []error{err}
 	for _, w := range all.Workloads {
-		_, err := d.ReconcileWorkload(ctx, finding.ContainerIn(w), keep)
+		_, err := d.ReconcileWorkload(ctx, finding.ContainerIn(w))
 		errs = append(errs, err)
 	}
 	for _, kind := range []string{v1alpha1.KernelWhisperKind, v1alpha1.PodBirthCertificateKind, v1alpha1.WorkloadWhisperKind} {
@@ -160,7 +161,9 @@ func (d *Directory) reconcileFile(ctx context.Context, kind, file string, all Fi
 
 	// Both calls change w's status in memory, and report whether they did.
 	ended := keep.EndSilent(w, now)
-	shared := finding.ShareLimit(w, all.Workloads, all.Whispers)
+	shared := slices.ContainsFunc(all.Workloads, func(of *v1alpha1.WorkloadWhisper) bool {
+		return finding.ContainerIn(of) == finding.ContainerIn(w) && finding.ShareLimit(w, of)
+	})
 	if !ended && !shared {
 		return nil
 	}

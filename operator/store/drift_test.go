@@ -8,7 +8,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // rolledOut returns a Deployment whose pods all come from its current template.
@@ -38,7 +37,6 @@ func TestThePodsAreBelievedMoreThanTheTemplate(t *testing.T) {
 		"overridden memory":            {[]string{rolledOut(with("1Gi", "2Gi")), pod}, limit, "1024Mi in the pods and 2048Mi in the template"},
 		"an unfinished rollout":        {[]string{web(with("500m", "2")), pod}, "", "no running pod has the new limit"},
 		"a rollout under way":          {[]string{web(with("500m", "2")), pod, strings.Replace(podOfWeb(with("500m", "2"), ""), "web-0", "web-1", 1)}, "", "not all pods have it yet"},
-		"old measurements":             {[]string{rolledOut(with("500m", "2")), podOfWeb(with("500m", "2"), "")}, "", "its rollout has finished"},
 		"an autoscaled request":        {[]string{rolledOut(with("100m", "200m")), pod, vertical("resourcePolicy: {containerPolicies: [{containerName: '*', controlledValues: RequestsOnly}]}")}, limit, ""},
 		"a newer LimitRange":           {[]string{web(sidecar("{}")), podOfWeb(sidecar("{}"), ""), limitRange(defaults)}, "", "memory limit of container log from none to 256Mi"},
 		"a changed LimitRange":         {[]string{web(sidecar("{}")), podOfWeb(sidecar("{limits: {memory: 1Gi}}"), ""), limitRange(defaults)}, "", "from 1024Mi to 256Mi"},
@@ -58,7 +56,7 @@ func TestThePodsAreBelievedMoreThanTheTemplate(t *testing.T) {
 
 func TestWorkloadsOfOtherProjects(t *testing.T) {
 	const (
-		kruise = "{apiVersion: v1, kind: Pod, metadata: {name: web-0, ownerReferences: [{apiVersion: apps.kruise.io/v1beta1, kind: StatefulSet, name: web, controller: true}]}}"
+		kruise = "{apiVersion: v1, kind: Pod, metadata: {name: web-0, ownerReferences: [{apiVersion: apps.kruise.io/v1beta1, kind: StatefulSet, name: web, controller: true}]}, spec: {containers: [{name: app, resources: " + burstable + "}]}}"
 		canary = "name: web-primary, ownerReferences: [{apiVersion: flagger.app/v1beta1, kind: Canary, name: release, controller: true}],"
 	)
 	plain := web(app(burstable))
@@ -76,7 +74,7 @@ func TestWorkloadsOfOtherProjects(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := clusterWith(t, c.objects, "", nil)
-			r := needing(t, func(r *workload.Report) { r.Kind, r.Name = c.kind, c.name })
+			r := needing(t, func(r *weekOf) { r.Kind, r.Name = c.kind, c.name })
 			w := b.sendWorkload(r)
 			main := v1alpha1.ForCPULimit(w.Status.Recommendations)
 			require.NotNil(t, main)

@@ -39,7 +39,8 @@ func (s *storage) awaitsEffect(w *v1alpha1.WorkloadWhisper) bool {
 func (s *storage) measureEffect(ctx context.Context, w *v1alpha1.WorkloadWhisper, replicas []verdict.Replica) *verdict.Effect {
 	last := verdict.LastChange(w)
 	now := s.opts.Now()
-	isDue := verdict.IsEffectDue(last, now) || verdict.AwaitsProof(last, now)
+	hasRun := verdict.AwaitsRun(last, now) && len(replicas) > 0
+	isDue := verdict.IsEffectDue(last, now) || verdict.AwaitsProof(last, now) || hasRun
 	if !isDue || s.readRecords.Load() == nil {
 		return nil
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -47,6 +48,8 @@ func classifyError(err error) error {
 		return &event.InvalidError{Field: field, Problem: "the API server rejected the object: " + err.Error()}
 	case apierrors.IsRequestEntityTooLargeError(err):
 		return &event.InvalidError{Problem: "the object would be too large for the API server: " + err.Error()}
+	case apierrors.IsForbidden(err) && strings.Contains(err.Error(), "exceeded quota"): // The status has no other sign of a quota.
+		return fmt.Errorf("%w: %w", event.ErrCapacity, err)
 	case apierrors.IsForbidden(err):
 		return fmt.Errorf("the operator lacks a permission (see deploy/manifests/operator-rbac.yaml): %w", err)
 	}

@@ -48,7 +48,7 @@ func (s *storage) findingsIn(ctx context.Context, namespace string) (f Findings,
 
 // listWhispers lists findings from the cache, so the caller must not change them. It returns ErrNotRead
 // until the cache is ready.
-func (k *Kubernetes) listWhispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error) {
+func (k *Kubernetes) listWhispers(ctx context.Context, kind, namespace string, hints ...client.ListOption) ([]runtime.Object, error) {
 	cache := k.cache.Load()
 	if cache == nil {
 		return nil, ErrNotRead
@@ -59,7 +59,7 @@ func (k *Kubernetes) listWhispers(ctx context.Context, kind, namespace string) (
 		list = &v1alpha1.WorkloadWhisperList{}
 	}
 
-	err := (*cache).List(ctx, list, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
+	err := (*cache).List(ctx, list, append(hints, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)...)
 	if err != nil {
 		return nil, fmt.Errorf("listing each %s: %w", kind, err)
 	}
@@ -75,7 +75,7 @@ type decodedFile struct {
 }
 
 // listWhispers implements backend. It decodes only the files that changed since the last call.
-func (d *Directory) listWhispers(_ context.Context, kind, namespace string) (all []runtime.Object, err error) {
+func (d *Directory) listWhispers(_ context.Context, kind, namespace string, _ ...client.ListOption) (all []runtime.Object, err error) {
 	d.reading.Lock()
 	defer d.reading.Unlock()
 

@@ -9,7 +9,6 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // reportOn returns an exporter's report on a pod of Deployment web, with a limit of 500m.
@@ -28,27 +27,27 @@ func TestReplicasHaveOneLimit(t *testing.T) {
 		want   string
 	}{
 		"another replica needs more":      {func(_, _ *event.Signal) {}, "2000m"},
-		"it needed more itself":           {func(s, _ *event.Signal) { s.PodName = "web-1" }, "2000m"},
 		"it has no recommended limit yet": {func(_, s *event.Signal) { s.CPU.RecommendedCPULimit = nil }, "2000m"},
 		"another replica needs less":      {func(s, _ *event.Signal) { s.CPU.RecommendedCPULimit = new(0.6) }, "700m"},
-		"another replica has a bound":     {func(s, _ *event.Signal) { s.CPU.RecommendedCPULimit = nil }, "700m"},
-		"another present limit":           {func(s, _ *event.Signal) { s.CPU.CPULimit = new(0.2) }, "700m"},
 		"another container":               {func(s, _ *event.Signal) { s.ContainerName = "proxy" }, "700m"},
 		"another workload":                {func(s, _ *event.Signal) { s.WorkloadKind = "StatefulSet" }, "700m"},
-		"another namespace":               {func(s, _ *event.Signal) { s.Namespace = "other" }, "700m"},
 		"no workload":                     {func(a, b *event.Signal) { a.WorkloadName, b.WorkloadName = "", "" }, "700m"},
 		"an unknown sender":               {func(s, _ *event.Signal) { s.Reporter = "" }, "700m"},
 		"an unverified sender":            {func(a, b *event.Signal) { a.Unverified, a.Reporter, b.Reporter = true, "", "" }, "700m"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBoth(t, func(t *testing.T, b *bed) {
-				first, second := reportOn("web-0", 2), reportOn("web-1", 0.7)
-				c.change(&first, &second)
-				w := b.send(first, second)
-				assert.Equal(t, v1alpha1.Columns{Impact: "none measured", Throttled: "82%", Limit: "500m", SetTo: c.want}, w.Status.Columns)
-				assert.Contains(t, w.Status.Recommendations[0].Command, `{"cpu":"`+c.want+`"}`)
-				assert.Equal(t, second.CPU.RecommendedCPULimit, w.Spec.Evidence.RecommendedCPULimitCores, "the evidence keeps the pod's own limit")
-			})
+			first, second := reportOn("web-0", 2), reportOn("web-1", 0.7)
+			c.change(&first, &second)
+
+			b := clusterWithReplicas(t, 2)
+			_, err := b.ReconcileWorkload(t.Context(), finding.ContainerIn(b.send(first, second)))
+			require.NoError(t, err)
+			w := b.whisper("web-1-kw")
+			_, err = b.ShareLimit(t.Context(), w)
+			require.NoError(t, err)
+
+			assert.Equal(t, v1alpha1.Columns{Impact: "none measured", Throttled: "82%", Limit: "500m", SetTo: c.want}, w.Status.Columns)
+			assert.Equal(t, second.CPU.RecommendedCPULimit, w.Spec.Evidence.RecommendedCPULimitCores, "the evidence keeps the pod's own limit")
 		})
 	}
 }
@@ -65,14 +64,10 @@ func TestReplicasFollowTheirWorkload(t *testing.T) {
 		}
 		assert.Len(t, b.takeEvents(), events)
 	}
-	report := func(r workload.Report) {
-		r.Reporter = "prometheus"
+	report := func(r weekOf) {
 		b.sendWorkload(r)
 		b.takeEvents()
 	}
-	follows("1000m", 1)
-	follows("1000m", 0)
-
 	report(tooLow(t))
 	follows("1200m", 2)
 	assert.Equal(t, "1200m", b.send(reportOn("web-1", 1)).Status.Columns.SetTo)

@@ -7,7 +7,6 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // Unless a case changes it, the report is about a limit of 4 cores where 1300m was enough for a week.
@@ -25,10 +24,9 @@ func TestLowering(t *testing.T) {
 		flags     []string
 		says      string
 	}{
-		"a week":                  {resources: small, flags: []string{limit}, says: "CPU count falls from 4 to 2"},
-		"a day":                   {resources: small, change: func(e *evidence) { e.WeekCovered, e.ObservedHours = false, new(25.0) }, says: "covers 25 hours instead of a week"},
-		"an older rule's alert":   {resources: small, change: func(e *evidence) { e.WeekCovered = false }, says: "retention of 8 days"},
-		"an outdated LimitTooLow": {resources: small, finding: v1alpha1.LimitTooLow, says: "The CPU limit stays 4000m"},
+		"a week":                {resources: small, flags: []string{limit}, says: "CPU count falls from 4 to 2"},
+		"a day":                 {resources: small, change: func(e *evidence) { e.WeekCovered, e.ObservedHours = false, new(25.0) }, says: "covers 25 hours instead of a week"},
+		"an older rule's alert": {resources: small, change: func(e *evidence) { e.WeekCovered = false }, says: "retention of 8 days"},
 		"requests after a day": {resources: small, finding: v1alpha1.LimitTooLow, flags: []string{"--limits=cpu=5000m"}, says: "covers 25 hours", change: func(e *evidence) {
 			e.WeekCovered, e.ObservedHours, e.NeededCPULimitCores = false, new(25.0), new(5.0)
 			e.NeededCPURequestCores, e.NeededMemoryRequestBytes, e.MemoryLimitHits = new(0.01), new(1e8), new(int64(0))
@@ -66,7 +64,7 @@ func TestLowering(t *testing.T) {
 func TestAnEnvironmentVariableFromALowerLimitIsMentioned(t *testing.T) {
 	for divisor, warns := range map[string]bool{"1m": true, "1": false} {
 		spec := "containers: [{name: app, resources: {limits: {cpu: 900m}, requests: {cpu: 100m}}, env: [{name: CPU, valueFrom: {resourceFieldRef: {resource: limits.cpu, divisor: " + divisor + "}}}]}]"
-		w := clusterWith(t, []string{web(spec)}, "", nil).sendWorkload(needing(t, func(r *workload.Report) {
+		w := clusterWith(t, []string{web(spec)}, "", nil).sendWorkload(needing(t, func(r *weekOf) {
 			r.Finding, r.Evidence.CPULimitCores, r.Evidence.NeededCPULimitCores = v1alpha1.LimitTooHigh, new(0.9), new(0.3)
 		}))
 		assert.Equal(t, warns, strings.Contains(w.Status.Recommendations[0].Reason, "Warning"), divisor)

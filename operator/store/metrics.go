@@ -28,7 +28,8 @@ type Metrics struct {
 	errors   prometheus.Histogram
 
 	// Active exports the Active KernelWhispers.
-	Active *ActiveWhispers
+	Active      *ActiveWhispers
+	FinalLimits *FinalLimits
 	// WorkloadTeams and NamespaceTeams have the objects with a team's label.
 	WorkloadTeams, NamespaceTeams *prometheus.GaugeVec
 }
@@ -64,7 +65,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Buckets:                     []float64{0.005, 0.01, 0.02, 0.05, 0.1, 0.25},
 			NativeHistogramBucketFactor: 1.1,
 		}),
-		Active: newActiveWhispers(),
+		Active:      newActiveWhispers(),
+		FinalLimits: newFinalLimits(),
 		WorkloadTeams: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: metricPrefix + "workload_team",
 			Help: "1 for each workload whose object has the label that --team-label names. Only the replica that holds the lease exposes it.",
@@ -75,7 +77,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		}, []string{"namespace", "team"}),
 	}
 
-	r.MustRegister(m.Active)
+	r.MustRegister(m.Active, m.FinalLimits)
 
 	// Create the series, so that they start at 0.
 	for _, phase := range []resize.Phase{resize.Applied, resize.Kept, resize.RolledBack, resize.Unverified, resize.Superseded, resize.Refused} {

@@ -10,17 +10,14 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 const sharedLimit = "containers: [{name: app}, {name: log}], resources: {limits: {cpu: 1}, requests: {cpu: 100m}}"
 
 func TestAnInheritingContainerGetsNoLimit(t *testing.T) {
 	b := clusterWith(t, []string{web(sharedLimit), podOfWeb(sharedLimit, "qosClass: Burstable")}, "", nil)
-	w := b.sendWorkload(needing(t, func(r *workload.Report) { r.Evidence.NeededCPURequestCores = new(0.4) }))
-	assert.Empty(t, w.Status.Recommendations)
-	assert.Empty(t, w.Status.Patch)
-	assert.Contains(t, w.Spec.Insights, advice.InheritedLimit)
+	w := b.sendWorkload(needing(t, func(r *weekOf) { r.Evidence.NeededCPURequestCores = new(0.4) }))
+	assert.Nil(t, w)
 
 	alert := from(event.SourceAlertmanager, throttled(noon()))
 	alert.CPU.RecommendedCPULimit = new(1.5)

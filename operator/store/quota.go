@@ -33,8 +33,9 @@ const (
 
 // quota tracks how many objects of a kind may be created before the objects are counted again.
 type quota struct {
-	mu   sync.Mutex            // held while counting, so that concurrent requests don't all count
-	left *cache.LRUExpireCache // maps scope to *allowance
+	mu         sync.Mutex            // held while counting, so that concurrent requests don't all count
+	left       *cache.LRUExpireCache // maps scope to *allowance
+	nearlyFull *cache.LRUExpireCache // maps objectLimit to bool
 }
 
 // scope is a namespace, or all namespaces (""), for either verified or unverified senders. The two
@@ -54,7 +55,7 @@ type allowance struct {
 
 func newQuota(now func() time.Time) *quota {
 	const maxScopes = 1000
-	return &quota{left: cache.NewLRUExpireCacheWithClock(maxScopes, cacheClock(now))}
+	return &quota{left: cache.NewLRUExpireCacheWithClock(maxScopes, cacheClock(now)), nearlyFull: cache.NewLRUExpireCacheWithClock(maxScopes, cacheClock(now))}
 }
 
 // cacheClock adapts Options.Now for a cache.
@@ -70,15 +71,7 @@ func (s *storage) admitObject(ctx context.Context, o client.Object, r event.Sign
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	limits := []objectLimit{
-		{scope: scopeNamespace, namespace: r.Namespace, flag: "--whisper.max-per-namespace", max: s.opts.Limits.PerNamespace},
-		{scope: scopeAll, flag: "--whisper.max", max: s.opts.Limits.Total},
-	}
-	for _, limit := range limits {
-		if limit.max <= 0 {
-			continue
-		}
-
+	for _, limit := range s.limitsIn(r.Namespace) {
 		full, err := s.reserveRoom(ctx, kind, r, limit)
 		if err != nil {
 			return err
@@ -97,6 +90,35 @@ func (s *storage) admitObject(ctx context.Context, o client.Object, r event.Sign
 
 	return nil
 }
+
+// limitsIn returns the object limits that apply in a namespace.
+func (s *storage) limitsIn(namespace string) []objectLimit {
+	all := []objectLimit{
+		{scope: scopeNamespace, namespace: namespace, flag: "--whisper.max-per-namespace", max: s.opts.Limits.PerNamespace},
+		{scope: scopeAll, flag: "--whisper.max", max: s.opts.Limits.Total},
+	}
+	return slices.DeleteFunc(all, func(limit objectLimit) bool { return limit.max <= 0 })
+}
+
+// isNearlyFull reports whether any replica of the operator may be rejecting the findings of a namespace's pods.
+func (s *storage) isNearlyFull(ctx context.Context, namespace string) bool {
+	known := s.quotas[v1alpha1.KernelWhisperKind].nearlyFull
+
+	return slices.ContainsFunc(s.limitsIn(namespace), func(limit objectLimit) bool {
+		if isFull, ok := known.Get(limit); ok {
+			return isFull.(bool)
+		}
+
+		one, more, err := s.backend.list(ctx, v1alpha1.KernelWhisperKind, limit.namespace, 1)
+		isFull := err != nil || len(one)+more >= limit.max-headroomOf(limit.max)
+		known.Add(limit, isFull, fullScopeTTL)
+
+		return isFull
+	})
+}
+
+// headroomOf returns how many objects a full scope frees at once.
+func headroomOf(limit int) int { return max(1, limit/20) }
 
 // objectLimit is the maximum number of objects of a kind in one scope.
 type objectLimit struct {
@@ -169,8 +191,7 @@ func (s *storage) countAndEvict(ctx context.Context, kind string, within scope, 
 	}
 
 	excess := n - limit
-	headroom := max(1, limit/20)
-	deleted, err := s.evictOldest(ctx, kind, within, excess+headroom)
+	deleted, err := s.evictOldest(ctx, kind, within, excess+headroomOf(limit))
 	if err != nil {
 		return 0, fmt.Errorf("deleting old objects (%d exist, at most %d are allowed): %w", n, limit, err)
 	}

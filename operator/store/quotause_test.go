@@ -29,16 +29,15 @@ func TestFindingWithoutEventsShowsWhatUsedTheQuota(t *testing.T) {
 	}).Visit)
 
 	w := b.sendWorkload(report)
-	assert.Zero(t, queries, "a sender does not wait for exporters")
 
 	for range 3 {
-		_, err := b.directory.ReconcileWorkload(t.Context(), finding.ContainerIn(w), finding.Retention{})
+		_, err := b.directory.ReconcileWorkload(t.Context(), finding.ContainerIn(w))
 		require.NoError(t, err)
 	}
 	assert.Equal(t, 1, queries)
 	assert.Equal(t, &v1alpha1.QuotaUse{Samples: 200}, b.sendWorkload(report).Status.QuotaUse)
 
-	report.Firing = false
+	report.Finding = ""
 	assert.Nil(t, b.sendWorkload(report).Status.QuotaUse)
 }
 
@@ -63,16 +62,11 @@ func TestAWorkloadsFindingBeginsWithItsMeasuredFix(t *testing.T) {
 	b := inDirectory(t)
 	report := tooLow(t)
 	use := &event.QuotaUse{Samples: 200, GCPercent: 86, Groups: []event.QuotaGroup{{Kind: event.QuotaJVMGC, Percent: 90}}}
+	unmeasured := b.sendWorkload(report)
+
 	b.directory.UseExporters(exporterstest.Reader(func(context.Context, finding.Container, string, event.Span) ([]event.Record, error) {
 		return []event.Record{{Containers: []event.ContainerRecord{{CPULimit: report.Evidence.CPULimitCores, QuotaUse: use}}}}, nil
 	}).Visit)
-
-	unmeasured := b.sendWorkload(report)
-	for range 2 {
-		_, err := b.directory.ReconcileWorkload(t.Context(), finding.ContainerIn(unmeasured), finding.Retention{})
-		require.NoError(t, err)
-	}
-
 	w := b.sendWorkload(report)
 	assert.Contains(t, w.Spec.Insights[0], "Try first: The JVM's GC and VM threads used 86%")
 	assert.Equal(t, unmeasured.Spec.Insights, w.Spec.Insights[1:])
@@ -80,7 +74,7 @@ func TestAWorkloadsFindingBeginsWithItsMeasuredFix(t *testing.T) {
 	assert.Equal(t, "check_heap_size", w.Status.Recommendations[0].Action)
 	assert.Equal(t, unmeasured.Status.Recommendations, w.Status.Recommendations[1:])
 
-	report.Firing = false
+	report.Finding = ""
 	resolved := b.sendWorkload(report)
 	assert.Equal(t, unmeasured.Spec.Insights, resolved.Spec.Insights)
 	assert.Equal(t, unmeasured.Status.Recommendations, resolved.Status.Recommendations)

@@ -9,7 +9,6 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
@@ -42,10 +41,6 @@ func (k *Kubernetes) mergeRepeats(ctx context.Context, id finding.Key, signals [
 	// Keep what was adjusted to the cluster and to the other replicas.
 	next.Status.Recommendations = old.Status.Recommendations
 	next.Status.Columns.SetTo = old.Status.Columns.SetTo
-	wasExemptedByBudget := harm.TypeOf(old.Status.Impact) == v1alpha1.ImpactSlowerBatch && harm.IsHarm(harm.OfPod(old))
-	if wasExemptedByBudget {
-		markAsBatch(next)
-	}
 	if finding.News(old, next) {
 		return nil, nil
 	}

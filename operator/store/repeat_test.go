@@ -14,7 +14,6 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 )
 
 func TestAnEventWithoutNewsReadsNothing(t *testing.T) {
@@ -68,15 +67,14 @@ func TestAnEventWithoutNewsReadsNothing(t *testing.T) {
 	assert.ErrorContains(t, b.Accept(t.Context(), fromOtherNode), "is not a pod of node n2")
 }
 
-func TestWaitingIsNoHarmIfTheBudgetIsOff(t *testing.T) {
-	for off, want := range map[bool]v1alpha1.ImpactType{false: v1alpha1.ImpactStalled, true: v1alpha1.ImpactSlowerBatch} {
-		b := inCluster(t, interceptor.Funcs{}, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web-0"}})
-		b.cluster.UseBudgets(func(context.Context, owner.Ref) string { return map[bool]string{true: "off"}[off] })
-
+func TestAJudgmentIsStoredUnchanged(t *testing.T) {
+	for severity, impact := range map[v1alpha1.Severity]v1alpha1.ImpactType{"critical": v1alpha1.ImpactStalled, "info": v1alpha1.ImpactSlowerBatch} {
 		s := event.Signal{Head: throttled(noon()).Head, Source: event.SourceEBPF, Values: map[string]float64{"runqueue_wait_percent": 70}}
 		s.Type = event.TypeCPUStarvation
-		s.WorkloadKind = "Deployment"
-		s.WorkloadName = "web"
-		assert.Equal(t, want, b.send(s).Status.Impact.Type)
+		s.Judgment = &event.Judgment{Impact: event.Impact{Type: string(impact)}, Severity: string(severity)}
+
+		w := inDirectory(t).send(s)
+		assert.Equal(t, impact, w.Status.Impact.Type)
+		assert.Equal(t, severity, w.Spec.Severity)
 	}
 }

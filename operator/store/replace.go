@@ -26,10 +26,10 @@ type replaceable struct {
 	meta   *metav1.ObjectMeta
 	impact *v1alpha1.Impact
 	about  event.Head
+	of     finding.Container
 }
 
-// replaceMildest deletes the mildest active finding of a full scope, if the new object is a verified
-// finding with a worse impact.
+// replaceMildest deletes an active finding of a full scope, if the new object is a verified finding that matters more.
 func (s *storage) replaceMildest(ctx context.Context, o client.Object, limit objectLimit, full *allowance) (replaced bool, err error) {
 	newcomer, ok := asReplaceable(o)
 	if !ok {
@@ -44,9 +44,9 @@ func (s *storage) replaceMildest(ctx context.Context, o client.Object, limit obj
 		}
 	}
 
-	for len(full.replaceable) > 0 && outweighs(newcomer.impact, full.replaceable[0].impact) {
-		mildest := full.replaceable[0]
-		full.replaceable = full.replaceable[1:]
+	for i := chooseReplaced(full.replaceable, newcomer); i >= 0; i = chooseReplaced(full.replaceable, newcomer) {
+		mildest := full.replaceable[i]
+		full.replaceable = slices.Delete(full.replaceable, i, i+1)
 
 		removed, err := s.removeIfUnchanged(ctx, kind, mildest.meta)
 		if err != nil {
@@ -60,6 +60,29 @@ func (s *storage) replaceMildest(ctx context.Context, o client.Object, limit obj
 	}
 
 	return false, nil
+}
+
+// chooseReplaced returns the index of the finding that makes room for a newcomer, or -1. The findings are sorted, the
+// mildest first. No number of replicas may hide a workload, so the workload with the most findings yields to a
+// workload without any. A workload's last finding yields only to a clearly worse finding of such a workload.
+func chooseReplaced(all []replaceable, newcomer replaceable) int {
+	counts := map[finding.Container]int{}
+	most := 0
+	for _, r := range all {
+		counts[r.of]++
+		most = max(most, counts[r.of])
+	}
+
+	isFirst := counts[newcomer.of] == 0
+	if isFirst && most > 1 {
+		return slices.IndexFunc(all, func(r replaceable) bool { return counts[r.of] == most })
+	}
+
+	i := slices.IndexFunc(all, func(r replaceable) bool { return isFirst || counts[r.of] > 1 || r.of == newcomer.of })
+	if i < 0 || !outweighs(newcomer.impact, all[i].impact) {
+		return -1
+	}
+	return i
 }
 
 // removeIfUnchanged reports whether it freed a slot. It reads the object first, because the cache may
@@ -111,6 +134,7 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 	switch w := o.(type) {
 	case *v1alpha1.KernelWhisper:
 		r.meta = &w.ObjectMeta
+		r.of = finding.ContainerIn(w)
 		r.about = event.Head{Type: string(w.Spec.SignalType), Namespace: w.Namespace, PodName: w.Spec.PodName, ContainerName: w.Spec.ContainerName}
 		r.impact = cmp.Or(w.Status.Impact, harm.None())
 
@@ -118,6 +142,7 @@ func asReplaceable(o runtime.Object) (r replaceable, ok bool) {
 		return r, w.Status.Phase == v1alpha1.Active && !w.Spec.Unverified && canBeRestored
 	case *v1alpha1.WorkloadWhisper:
 		r.meta = &w.ObjectMeta
+		r.of = finding.ContainerIn(w)
 		r.about = signalAbout(w).Head
 		r.impact = cmp.Or(w.Status.Impact, harm.None())
 

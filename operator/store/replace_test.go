@@ -2,13 +2,12 @@ package store
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
@@ -61,27 +60,19 @@ func TestHarmReplacesAMilderFinding(t *testing.T) {
 }
 
 func TestHarmReplacesAMilderWorkload(t *testing.T) {
-	inBoth(t, func(t *testing.T, b *bed) {
-		b.opts.Limits.PerNamespace = 1
-		if b.cluster != nil {
-			half := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}
-			app := corev1.Container{Name: "app", Resources: corev1.ResourceRequirements{Limits: half, Requests: half}}
-			tool := deployment(app)
-			tool.Name = "tool"
-			require.NoError(t, b.cluster.client.Create(t.Context(), tool))
-			require.NoError(t, b.cluster.client.Create(t.Context(), deployment(app)))
-		}
+	tool := strings.Replace(web(app(burstable)), "name: web", "name: tool", 1)
+	b := clusterWith(t, []string{tool, web(app(burstable)), podOfWeb(app(burstable), "")}, "", nil)
+	b.opts.Limits.PerNamespace = 1
 
-		harmless := tooLow(t)
-		harmless.Name = "tool"
-		restarted := tooLow(t)
-		restarted.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts, Count: 2}
+	harmless := tooLow(t)
+	harmless.Name = "tool"
+	require.NotNil(t, b.sendWorkload(harmless))
 
-		require.NotNil(t, b.sendWorkload(harmless))
-		require.NotNil(t, b.sendWorkload(restarted))
-		require.ErrorIs(t, b.AcceptWorkload(t.Context(), harmless), event.ErrCapacity)
-		assert.Equal(t, []string{restarted.ObjectName()}, b.names(v1alpha1.WorkloadWhisperKind))
-	})
+	harmed := throttledReplica(0, 90, 0.45)
+	harmed.CPU.QueueSeconds = new(0.7)
+	b.reconcileWorkloadOf(b.send(harmed))
+	require.ErrorIs(t, b.reconcileWeek(harmless), event.ErrCapacity)
+	assert.Equal(t, []string{"deployment.web.app"}, b.names(v1alpha1.WorkloadWhisperKind))
 }
 
 // staleCache keeps returning the same findings.

@@ -64,7 +64,7 @@ func randomReplica(random *rand.Rand, i int) event.Signal {
 
 func (b *bed) reconcileWorkloadOf(pod *v1alpha1.KernelWhisper) *v1alpha1.WorkloadWhisper {
 	b.pass(time.Minute)
-	_, err := b.ReconcileWorkload(b.t.Context(), finding.ContainerIn(pod), finding.Retention{})
+	_, err := b.ReconcileWorkload(b.t.Context(), finding.ContainerIn(pod))
 	require.NoError(b.t, err)
 
 	w := read[*v1alpha1.WorkloadWhisper](b, "deployment.web.app")

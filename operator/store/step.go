@@ -9,10 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
-	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/admission"
 	"github.com/kernel-gossip/kernel-gossip/internal/change"
-	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/setting"
@@ -91,22 +89,4 @@ func (k *Kubernetes) countWaitingWorkloads(ctx context.Context, w *v1alpha1.Kern
 		}
 	}
 	return len(all)
-}
-
-// exemptWaiting treats a workload whose budget is off as batch work if it waits for a CPU, as the alert does.
-func (k *Kubernetes) exemptWaiting(ctx context.Context, w *v1alpha1.KernelWhisper) {
-	if w.Spec.SignalType != event.TypeCPUStarvation || !harm.IsHarm(w.Status.Impact) {
-		return
-	}
-	if _, isOff := k.readBudget(ctx, w.Ref()); isOff {
-		markAsBatch(w)
-	}
-}
-
-func markAsBatch(w *v1alpha1.KernelWhisper) {
-	w.Status.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactSlowerBatch}
-	w.Status.Columns.Impact = harm.Column(w.Status.Impact)
-	if w.Spec.Severity == harm.Critical { // Only harm is critical.
-		w.Spec.Severity = harm.Warning
-	}
 }

@@ -18,7 +18,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"k8s.io/utils/keymutex"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
@@ -41,7 +40,7 @@ type backend interface {
 	// readWorkload returns the cluster's configuration of a workload, as podtemplate.Reader.Read does.
 	readWorkload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error)
 	// readReplica returns the pod of a finding, or the zero value if that pod is gone.
-	readReplica(ctx context.Context, c finding.Container, l finding.PodLimit) (podtemplate.Pod, error)
+	readReplica(ctx context.Context, c finding.Container, w *v1alpha1.KernelWhisper) (podtemplate.Pod, error)
 	// mergeRepeats merges signals into their cached finding. It returns nil if that needs a read.
 	mergeRepeats(ctx context.Context, id finding.Key, signals []event.Signal) (old, next *v1alpha1.KernelWhisper)
 	// checkAdvice adjusts a finding's recommendations to the pod's actual configuration in the
@@ -60,8 +59,8 @@ type backend interface {
 	// of objects that were left out.
 	list(ctx context.Context, kind, namespace string, limit int) (all []entry, more int, err error)
 	// listWhispers lists the cached findings of a kind, in a namespace or in all namespaces (""). The
-	// objects must not be changed. The error is ErrNotRead while the cache is incomplete.
-	listWhispers(ctx context.Context, kind, namespace string) ([]runtime.Object, error)
+	// objects must not be changed. The error is ErrNotRead while the cache is incomplete. A backend may ignore the hints.
+	listWhispers(ctx context.Context, kind, namespace string, hints ...client.ListOption) ([]runtime.Object, error)
 }
 
 // entry is an object in a list.
@@ -80,15 +79,14 @@ type storage struct {
 	quotas  map[string]*quota // by kind
 	// exclusive is held while objects are read and written. It is nil if the backend supports
 	// concurrent access.
-	exclusive *sync.Mutex
-	// reconciling is held while a workload's finding is read and written.
-	reconciling   keymutex.KeyMutex
-	budgetOf      func(context.Context, owner.Ref) string                              // may be nil
-	isSensitive   func(ctx context.Context, workload owner.Ref, container string) bool // may be nil
-	inheritedTeam func(ctx context.Context, workload owner.Ref) string                 // may be nil
-	readRecords   atomic.Pointer[verdict.RecordReader]
-	quotaUse      *quotaUseQueries
-	early         earlyEvidence
+	exclusive       *sync.Mutex
+	budgetOf        func(context.Context, owner.Ref) string                              // may be nil
+	isSensitive     func(ctx context.Context, workload owner.Ref, container string) bool // may be nil
+	inheritedTeam   func(ctx context.Context, workload owner.Ref) string                 // may be nil
+	readRecords     atomic.Pointer[verdict.RecordReader]
+	weeks           Weeks // nil without Prometheus
+	quotaUse        *quotaUseQueries
+	representatives *representatives
 }
 
 // lockBackend locks the store if its backend does not support concurrent access.
@@ -111,11 +109,10 @@ func newStorage(b backend, opts Options) storage {
 	}
 
 	return storage{
-		backend:     b,
-		opts:        opts,
-		reconciling: keymutex.NewHashed(kubernetesWriters),
-		quotaUse:    newQuotaUseQueries(),
-		early:       newEarlyEvidence(opts.Now),
+		backend:         b,
+		opts:            opts,
+		quotaUse:        newQuotaUseQueries(),
+		representatives: newRepresentatives(opts.Now),
 		quotas: map[string]*quota{
 			v1alpha1.KernelWhisperKind:       newQuota(opts.Now),
 			v1alpha1.PodBirthCertificateKind: newQuota(opts.Now),
@@ -188,6 +185,10 @@ func (s *storage) retryOnConflict(ctx context.Context, n int, try func(hadConfli
 func (s *storage) writeOnce(ctx context.Context, id finding.Key, signals []event.Signal, hadConflict bool) (news client.Object, err error) {
 	if old, next := s.backend.mergeRepeats(ctx, id, signals); next != nil && !hadConflict {
 		return nil, s.writeIfChanged(ctx, old, next, signals[0])
+	}
+
+	if s.isRepresented(ctx, signals) {
+		return nil, event.ErrIgnored
 	}
 
 	p, err := s.podOf(ctx, signals)
@@ -274,7 +275,7 @@ func (s *storage) writeWhisper(ctx context.Context, p finding.Pod, signals []eve
 	old, _ = current.(*v1alpha1.KernelWhisper)
 	next = finding.MergeWhisper(old, name, p, signals, s.opts.Now().UTC())
 	// shareLimit and checkAdvice both adjust the recommendations in next.
-	if _, err := s.shareLimit(ctx, next, cmp.Or(old, next)); err != nil && !errors.Is(err, ErrNotRead) {
+	if _, err := s.shareLimit(ctx, next); err != nil && !errors.Is(err, ErrNotRead) {
 		return nil, nil, err
 	}
 	if p.Exists {

@@ -33,11 +33,6 @@ type Options struct {
 	TeamLabel string
 	// MemoryFloorBytes is the minimum memory to recommend for a workload's container.
 	MemoryFloorBytes float64
-	// Polled is true if the operator queries Prometheus for workload metrics. Alerts then do not
-	// change findings that are based on those metrics.
-	Polled bool
-	// AlertSilence is as in finding.Retention.
-	AlertSilence time.Duration
 	// Recorder is notified of changes. The default Recorder only logs the changes.
 	Recorder *Recorder
 	Metrics  *Metrics

@@ -23,26 +23,23 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// readCluster returns the configuration and the replicas of a report's workload. The argument old may be nil.
-func (s *storage) readCluster(ctx context.Context, r workload.Report, old *v1alpha1.WorkloadWhisper, pods podFindings) (workload.Template, []verdict.Replica, error) {
-	count := r.Evidence.Replicas
+// readCluster returns the configuration and the pods of a workload. The argument old may be nil.
+func (s *storage) readCluster(ctx context.Context, id workload.ID, old *v1alpha1.WorkloadWhisper, week *verdict.Week) (workload.Template, []podtemplate.Pod, error) {
+	count := ptr.Deref(week, verdict.Week{}).Evidence.Replicas
 	if old != nil {
 		count = cmp.Or(count, old.Spec.Evidence.Replicas)
 	}
 
-	id := change.Workload{Kind: owner.CanonicalKind(r.Kind), Namespace: r.Namespace, Name: r.Name}
-	w, err := s.backend.readWorkload(ctx, id, r.Container, ptr.Deref(count, 0))
+	parent := change.Workload{Kind: owner.CanonicalKind(id.Kind), Namespace: id.Namespace, Name: id.Name}
+	w, err := s.backend.readWorkload(ctx, parent, id.Container, ptr.Deref(count, 0))
 	if err != nil && !errors.Is(err, podtemplate.ErrGone) {
 		return workload.Template{}, nil, err
 	}
 
 	t := workload.TemplateOf(w)
 	t.MemoryFloorBytes = s.opts.MemoryFloorBytes
-	t.Starved = pods.starved
-	t.ExclusiveCPUs = pods.exclusiveCPUs
-	replicas, err := s.joinReplicas(ctx, finding.Container{Workload: r.Ref(), Name: r.Container}, w.Replicas.Pods, pods.limits)
 
-	return t, replicas, err
+	return t, w.Replicas.Pods, nil
 }
 
 func (k *Kubernetes) readWorkload(ctx context.Context, id change.Workload, container string, replicas int64) (podtemplate.Workload, error) {
@@ -72,7 +69,6 @@ func (k *Kubernetes) CheckAdvice(ctx context.Context, w *v1alpha1.KernelWhisper)
 
 // checkAdvice is like CheckAdvice. The argument pod is the finding's pod, or nil if it was not read.
 func (k *Kubernetes) checkAdvice(ctx context.Context, w *v1alpha1.KernelWhisper, pod *corev1.Pod) {
-	k.exemptWaiting(ctx, w)
 	if workload.WaitsForPods(w) {
 		k.addRequestStep(ctx, w)
 		return

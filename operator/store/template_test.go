@@ -82,7 +82,7 @@ func clusterWith(t *testing.T, objects []string, unreadable string, err error) *
 
 // needing returns a report about a container that has a limit of 500m and needs 1200m. The report
 // is based on a week of data.
-func needing(t *testing.T, change func(*workload.Report)) workload.Report {
+func needing(t *testing.T, change func(*weekOf)) weekOf {
 	t.Helper()
 	r := reportAbout(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{ThrottlePercentage: new(40.0), CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2), ObservedHours: new(168.0), WeekCovered: true})
 	if change != nil {
@@ -93,8 +93,8 @@ func needing(t *testing.T, change func(*workload.Report)) workload.Report {
 
 // lowering returns a function that changes a report, so that the report recommends lowering the
 // limit from 4 cores to 1300m.
-func lowering(waitPercent float64) func(*workload.Report) {
-	return func(r *workload.Report) {
+func lowering(waitPercent float64) func(*weekOf) {
+	return func(r *weekOf) {
 		r.Finding, r.Evidence.CPULimitCores, r.Evidence.NeededCPULimitCores, r.Evidence.CPUWaitPercentage = v1alpha1.LimitTooHigh, new(4.0), new(1.3), &waitPercent
 	}
 }
@@ -123,7 +123,7 @@ func TestCommandForTheCPULimit(t *testing.T) {
 	plain := web(app(burstable))
 	for name, c := range map[string]struct {
 		objects    []string
-		report     func(*workload.Report)
+		report     func(*weekOf)
 		unreadable string
 		err        error
 		refers     bool   // the finding points to show, and the other fields are about show's answer
@@ -135,7 +135,6 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"Recreate":            {objects: []string{webWith(app(burstable), "", "strategy: {type: Recreate}")}, flags: limit, says: "Warning: the strategy is Recreate"},
 		"an init container":   {objects: []string{web("containers: [{name: main}], initC" + app(burstable)[1:])}, flags: limit},
 		"a missing container": {objects: []string{web("containers: [{name: main}]")}, says: "has no container app"},
-		"a limit that is already in the template": {objects: []string{web(app("{limits: {cpu: 2}}"))}, says: "already has a CPU limit of 2000m"},
 
 		"Guaranteed":                               {objects: []string{web(app(guaranteed))}, refers: true, flags: limit, says: "The CPU request stays 500m, so the Guaranteed pod becomes Burstable"},
 		"Guaranteed, with a ratio":                 {objects: []string{web(app(guaranteed)), limitRange("{type: Container, maxLimitRequestRatio: {cpu: 2}}")}, refers: true, flags: "--limits=cpu=1000m", says: "A LimitRange allows 1000m"},
@@ -178,16 +177,16 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		"a Flux HelmRelease": {objects: []string{webWith(app(burstable), "labels: {helm.toolkit.fluxcd.io/name: store}", "")},
 			says: "kubectl gossip fix deployment/web -n shop -c app --release store PATH", patch: "cpu: 1200m"},
 		"the order of the template's containers": {objects: []string{
-			web("containers: [{name: main}], initContainers: [{name: first}, {name: app, resources: " + burstable + "}]"), podOfWeb("initContainers: [{name: injected}]", ""),
+			web("containers: [{name: main}], initContainers: [{name: first}, {name: app, resources: " + burstable + "}]"), podOfWeb("initContainers: [{name: injected}, {name: app, resources: "+burstable+"}]", ""),
 		}, flags: limit, patch: "initContainers:\n      - name: first\n      - name: app"},
 		"an unknown owner": {objects: []string{webWith(app(burstable), "ownerReferences: [{apiVersion: x/v1, kind: Shop, name: main, controller: true}]", "")}, says: "generated from Shop main. Make the change in that object. If that object has an owner"},
 		"the manager of an owner": {objects: []string{
 			webWith(app(burstable), "labels: {argocd.argoproj.io/instance: store}", ""),
 			strings.Replace(webWith(app(burstable), "ownerReferences: [{apiVersion: apps/v1, kind: Deployment, name: web, controller: true}]", ""), "kind: Deployment", "kind: ReplicaSet", 1),
 			strings.Replace(podOfWeb(app(burstable), ""), "web-abc", "web", 1),
-		}, report: func(r *workload.Report) { r.Kind = "ReplicaSet" }, says: "generated from Deployment web, which is managed by Argo CD Application store"},
+		}, report: func(r *weekOf) { r.Kind = "ReplicaSet" }, says: "generated from Deployment web, which is managed by Argo CD Application store"},
 		"Strimzi": {objects: []string{`{apiVersion: v1, kind: Pod, metadata: {name: web-0, labels: {strimzi.io/cluster: events, strimzi.io/kind: Kafka},
-			ownerReferences: [{kind: StrimziPodSet, name: web, controller: true}]}}`}, report: func(r *workload.Report) { r.Kind = "StrimziPodSet" }, says: "generated from Kafka events"},
+			ownerReferences: [{kind: StrimziPodSet, name: web, controller: true}]}, spec: {` + app(burstable) + "}}"}, report: func(r *weekOf) { r.Kind = "StrimziPodSet" }, says: "generated from Kafka events"},
 
 		"a VerticalPodAutoscaler":             {objects: []string{plain, vertical("")}, says: "RequestsOnly"},
 		"a VerticalPodAutoscaler of requests": {objects: []string{plain, vertical("resourcePolicy: {containerPolicies: [{containerName: '*', controlledValues: RequestsOnly}]}")}, flags: limit},
@@ -196,6 +195,7 @@ func TestCommandForTheCPULimit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			b := clusterWith(t, c.objects, c.unreadable, c.err)
 			w := b.sendWorkload(needing(t, c.report))
+			require.NotNil(t, w)
 			r := v1alpha1.ForCPULimit(w.Status.Recommendations)
 			require.NotNil(t, r)
 			require.Equal(t, c.refers, strings.Contains(r.Warnings, refersToShow), r.Reason)
@@ -214,13 +214,13 @@ func TestCommandForTheCPULimit(t *testing.T) {
 }
 
 func TestRequestsAndMemory(t *testing.T) {
-	cpu := func(cores float64, waitPercent *float64) func(*workload.Report) {
-		return func(r *workload.Report) {
+	cpu := func(cores float64, waitPercent *float64) func(*weekOf) {
+		return func(r *weekOf) {
 			r.Evidence.NeededCPURequestCores, r.Evidence.CPUWaitPercentage = &cores, waitPercent
 		}
 	}
-	memory := func(mebibytes float64, limitHits *int64) func(*workload.Report) {
-		return func(r *workload.Report) {
+	memory := func(mebibytes float64, limitHits *int64) func(*weekOf) {
+		return func(r *weekOf) {
 			e := &r.Evidence
 			e.NeededMemoryRequestBytes, e.NeededMemoryLimitBytes, e.MemoryLimitHits = new(mebibytes*(1<<20)), new(1.25*mebibytes*(1<<20)), limitHits
 		}
@@ -228,7 +228,7 @@ func TestRequestsAndMemory(t *testing.T) {
 	plain, never := web(app(burstable)), new(int64(0))
 	for name, c := range map[string]struct {
 		objects []string
-		report  func(*workload.Report)
+		report  func(*weekOf)
 		want    []string // one entry per further recommendation: the command's flags, or the value if there is no command
 	}{
 		"a higher request":                {[]string{plain}, cpu(0.4, nil), []string{"--requests=cpu=400m"}},
@@ -241,7 +241,7 @@ func TestRequestsAndMemory(t *testing.T) {
 			`{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: web}, spec: {scaleTargetRef: {kind: Deployment, name: web},
 			metrics: [{resource: {name: cpu, target: {averageUtilization: 80}}}]}}`}, cpu(0.4, nil), []string{"--requests=cpu=400m", "averageUtilization: 40"}},
 
-		"no combination makes the pod Guaranteed": {[]string{plain}, func(r *workload.Report) {
+		"no combination makes the pod Guaranteed": {[]string{plain}, func(r *weekOf) {
 			cpu(0.5, nil)(r)
 			memory(1020, nil)(r)
 			r.Evidence.NeededMemoryLimitBytes = nil
@@ -262,6 +262,7 @@ func TestRequestsAndMemory(t *testing.T) {
 			var got []string
 			b := clusterWith(t, c.objects, "", nil)
 			w := b.sendWorkload(needing(t, c.report))
+			require.NotNil(t, w)
 			shown := b.shown(w, false).Recommendations
 			if !strings.Contains(w.Status.Recommendations[0].Warnings, refersToShow) {
 				assert.Equal(t, w.Status.Recommendations, shown)
@@ -373,7 +374,7 @@ func TestAPinnedContainerGetsWholeCPUsButNoCommand(t *testing.T) {
 		s.CPU.ExclusiveCPUs = isPinned
 		b.send(s)
 
-		w := b.sendWorkload(needing(t, func(r *workload.Report) { r.Evidence.CPULimitCores = new(1.0) }))
+		w := b.sendWorkload(needing(t, func(r *weekOf) { r.Evidence.CPULimitCores = new(1.0) }))
 
 		assert.Equal(t, isPinned, w.Status.Columns.SetTo == "2000m")
 		r := v1alpha1.ForCPULimit(b.shown(w, isPinned).Recommendations)

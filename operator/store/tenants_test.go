@@ -55,12 +55,10 @@ func TestUnverifiedLimitsAreMarked(t *testing.T) {
 		pod.Unverified = unverified
 		memory := event.Signal{Head: pod.Head, Source: pod.Source, Sender: pod.Sender, Values: map[string]float64{"oom_kills": 1, "memory_limit_bytes": 1 << 28, "working_set_bytes": 1 << 28}}
 		memory.Type = event.TypeMemoryPressure
-		limit := tooLow(t)
-		limit.Unverified = unverified
 
-		columns := []string{b.send(pod).Status.Columns.SetTo, b.send(memory).Status.Columns.SetTo, b.sendWorkload(limit).Status.Columns.SetTo}
+		columns := []string{b.send(pod).Status.Columns.SetTo, b.send(memory).Status.Columns.SetTo}
 		events := b.takeEvents()
-		require.Len(t, events, 3)
+		require.Len(t, events, 2)
 
 		for _, text := range append(columns, events...) {
 			require.NotEmpty(t, text)

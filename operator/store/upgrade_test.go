@@ -2,6 +2,7 @@ package store_test
 
 import (
 	"encoding/json"
+	"maps"
 	"os"
 	"testing"
 	"time"
@@ -77,14 +78,17 @@ func TestObjectsOf058492eeOpenWhole(t *testing.T) {
 	for _, w := range operator.Findings().Workloads {
 		operator.Reconcile(finding.ContainerIn(w))
 	}
-	assert.Equal(t, printedBy058492ee, list(), "after the new operator has checked them")
+
+	// The pods' findings replace what came from an alert, or from a Prometheus that this operator does not read.
+	checked := maps.Clone(printedBy058492ee)
+	checked["alerted"] = []string{"latency +90ms or more", "60m", "35%", "150m", "1100m"}
+	checked["java"] = []string{"latency +387ms", "48m", "18%", "150m", "1000m"}
+	assert.Equal(t, checked, list())
 
 	// No source repeats what came from an alert.
-	retention := finding.Retention{AlertSilence: time.Hour}
+	now = now.Add(3 * time.Hour)
 	for _, w := range operator.Findings().Workloads {
-		if w.Spec.WorkloadName == "light" {
-			require.True(t, retention.EndSilent(w, now.Add(retention.AlertSilence)))
-			assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
-		}
+		operator.Reconcile(finding.ContainerIn(w))
 	}
+	assert.Empty(t, list()["light"][4], "its limit is no longer recommended")
 }

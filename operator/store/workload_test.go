@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
@@ -12,20 +11,29 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-// reportAbout returns a report about a container of the Deployment web.
-func reportAbout(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) workload.Report {
-	return workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Finding: finding, Firing: true, Started: noon(), Evidence: e}
+// weekOf is what Prometheus knows about a container. Its week shows no problem if Finding is empty.
+type weekOf struct {
+	workload.ID
+	Finding  v1alpha1.Finding
+	Evidence v1alpha1.WorkloadEvidence
 }
 
-func tooLow(t *testing.T) workload.Report {
+// reportAbout returns the week of a container of the Deployment web.
+func reportAbout(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) weekOf {
+	return weekOf{workload.ID{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app"}, finding, e}
+}
+
+func tooLow(t *testing.T) weekOf {
 	t.Helper()
 	return reportAbout(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{
 		ThrottlePercentage: new(40.0), BudgetPercentage: new(1.0), CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2), CPURequestCores: new(0.5), NeededCPURequestCores: new(0.8),
@@ -38,11 +46,40 @@ func deployment(containers ...corev1.Container) *appsv1.Deployment {
 	return web
 }
 
-// sendWorkload stores a report and returns its WorkloadWhisper, or nil.
-func (b *bed) sendWorkload(r workload.Report) *v1alpha1.WorkloadWhisper {
+// reconcileWeek replaces the week of a container, and updates its finding.
+func (b *bed) reconcileWeek(r weekOf) error {
+	c := finding.Container{Workload: r.Ref(), Name: r.Container}
+	if b.weekOf == nil {
+		b.weekOf = map[finding.Container]*verdict.Week{}
+		b.UseWeeks(func(c finding.Container) *verdict.Week { return b.weekOf[c] })
+	}
+
+	if b.cluster != nil {
+		b.t.Cleanup(b.cluster.UseCache(b.cluster.client))
+	}
+
+	week := &verdict.Week{ReadAt: b.now, Kind: r.Kind, Evidence: r.Evidence, MayLower: r.Finding == v1alpha1.LimitTooHigh}
+	if r.Finding == v1alpha1.LimitTooLow {
+		week.CostlyCores = *r.Evidence.CPULimitCores
+	}
+	b.weekOf[c] = week
+
+	_, err := b.ReconcileWorkload(b.t.Context(), c)
+	return err
+}
+
+// sendWorkload is like reconcileWeek, but returns the WorkloadWhisper, or nil.
+func (b *bed) sendWorkload(r weekOf) *v1alpha1.WorkloadWhisper {
 	b.t.Helper()
-	require.NoError(b.t, b.AcceptWorkload(b.t.Context(), r))
+	require.NoError(b.t, b.reconcileWeek(r))
 	return read[*v1alpha1.WorkloadWhisper](b, r.ObjectName())
+}
+
+func (b *bed) setTemplateLimit(cpu string) {
+	web := deployment()
+	require.NoError(b.t, b.cluster.client.Get(b.t.Context(), client.ObjectKeyFromObject(web), web))
+	web.Spec.Template.Spec.Containers[0].Resources.Limits[corev1.ResourceCPU] = resource.MustParse(cpu)
+	require.NoError(b.t, b.cluster.client.Update(b.t.Context(), web))
 }
 
 func TestWorkloadsInACluster(t *testing.T) {
@@ -59,21 +96,21 @@ func TestWorkloadsInACluster(t *testing.T) {
 	assert.Contains(t, b.shown(w, false).Patch, "the pod becomes Burstable", "the template is Guaranteed")
 	assert.Contains(t, w.Status.Recommendations[0].StayGuaranteed.Reason, "a target of 33% instead of 80%")
 
+	b.setTemplateLimit("1200m")
 	w = b.sendWorkload(reportAbout("", v1alpha1.WorkloadEvidence{ThrottlePercentage: new(3.0), CPULimitCores: new(1.2)}))
 	require.Len(t, w.Status.Changes, 1)
 	assert.Equal(t, new(1.0), w.Status.Changes[0].PredictedPercentage)
-	assert.Equal(t, new(3.0), w.Status.Changes[0].MeasuredPercentage)
-	assert.Equal(t, 1, testutil.CollectAndCount(b.opts.Metrics.errors))
 
 	gone := tooLow(t)
 	gone.Name = "gone"
 	assert.Nil(t, b.sendWorkload(gone), "a deleted workload gets no finding")
 }
 
-// One alert can report both a changed limit and a new finding at that limit.
+// One poll can show both a changed limit and a new finding at that limit.
 func TestAWorkloadsChangedLimitIsKept(t *testing.T) {
-	b := inCluster(t, interceptor.Funcs{}, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web"}})
+	b := clusterWith(t, []string{web(app(burstable))}, "", nil)
 	b.sendWorkload(tooLow(t))
+	b.setTemplateLimit("800m")
 	w := b.sendWorkload(reportAbout(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{
 		ThrottlePercentage: new(20.0), BudgetPercentage: new(1.0), CPULimitCores: new(0.8), NeededCPULimitCores: new(1.2),
 	}))
@@ -85,14 +122,18 @@ func TestAWorkloadsChangedLimitIsKept(t *testing.T) {
 func TestWorkloadsInADirectory(t *testing.T) {
 	b := inDirectory(t)
 	stored := func() *v1alpha1.WorkloadWhisper { return read[*v1alpha1.WorkloadWhisper](b, "deployment.web.app") }
-	keep := finding.Retention{TTL: 24 * time.Hour, AlertSilence: 2 * time.Hour}
+	keep := finding.Retention{TTL: 24 * time.Hour}
 	b.sendWorkload(tooLow(t))
+	b.UseWeeks(nil)
+
 	b.pass(time.Hour)
 	b.reconcile(keep)
 	assert.Equal(t, v1alpha1.Active, stored().Status.Phase)
-	b.pass(time.Hour)
+
+	b.pass(2 * time.Hour)
 	b.reconcile(keep)
-	assert.Equal(t, v1alpha1.Resolved, stored().Status.Phase, "Alertmanager has not repeated it")
+	assert.Equal(t, v1alpha1.Resolved, stored().Status.Phase, "the operator no longer reads Prometheus")
+
 	b.pass(24 * time.Hour)
 	b.reconcile(keep)
 	assert.Nil(t, stored())
@@ -105,9 +146,9 @@ func TestAResolvedWorkloadMakesRoom(t *testing.T) {
 	second := tooLow(t)
 	second.Name = "cart"
 	b.sendWorkload(first)
-	require.ErrorIs(t, b.AcceptWorkload(t.Context(), second), event.ErrCapacity)
+	require.ErrorIs(t, b.reconcileWeek(second), event.ErrCapacity)
 
-	first.Firing = false
+	first.Finding = ""
 	b.sendWorkload(first)
 	b.pass(time.Minute)
 	b.sendWorkload(second)

@@ -84,7 +84,9 @@ func ActionOf(r v1alpha1.Recommendation) Action {
 func (s *Summary) Answer() Answer {
 	main := s.Main()
 	if main == nil {
-		return Answer{Result: s.Result(), Try: s.CheaperFixes}
+		a := s.AnswerAboutLimit()
+		a.Try = s.CheaperFixes
+		return a
 	}
 
 	a := s.AnswerAboutLimit()
@@ -162,6 +164,10 @@ func (s *Summary) mentionProblem(p Problem) string {
 // AnswerAboutLimit explains the problems that the CPU limit causes.
 func (s *Summary) AnswerAboutLimit() Answer {
 	a := Answer{Result: s.Result()}
+	if s.OffersFinalLimit() {
+		a.Action = new(ActionOf(*s.Advice()))
+	}
+
 	var worst *v1alpha1.Impact
 	for _, p := range s.Problems {
 		if r := s.row(); p.Type == Throttling && r.ThrottlePercentage != nil && r.CPUUsageCores != nil {

@@ -11,11 +11,11 @@ import (
 )
 
 // fallBackToPods takes the values about the CPU limit from a pod's finding, and returns that finding
-// or nil. An active finding with observations is the operator's complete answer, and needs no fallback.
-// The fallback is for bare pods, for the minutes before a workload gets its finding, and for the
+// or nil. An active finding about a limit that is too low is the operator's complete answer.
+// The fallback is for bare pods and services, for reports without an exporter's verdict, and for the
 // store directory.
 func (s *Summary) fallBackToPods() *v1alpha1.KernelWhisper {
-	if w := s.Workload; w != nil && !s.resolved && len(w.Status.Observations) > 0 {
+	if w := s.Workload; w != nil && !s.resolved && !w.Spec.Unverified && w.Spec.Finding != v1alpha1.LimitTooHigh {
 		return nil
 	}
 

@@ -14,6 +14,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -81,7 +82,7 @@ func phaseBeganAt(st v1alpha1.FindingStatus) time.Time {
 // takeWorkload copies the workload's finding into the summary. It drops or replaces the values that
 // were measured before a change of the limit.
 func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
-	s.TakeEvidence(w.Spec.Evidence)
+	s.takeEvidence(w.Spec.Evidence)
 	s.measured = s.measuredAt(w)
 	s.Unverified = w.Spec.Unverified
 	s.Changes = w.Status.Changes
@@ -101,8 +102,12 @@ func (s *Summary) takeWorkload(w *v1alpha1.WorkloadWhisper) {
 
 	s.takeRow(harm.CurrentRow(w))
 	s.takePeak(w)
-	if n := len(s.Changes); n > 0 && s.resolved && workload.Enough(s.Changes[n-1]) {
-		s.NeededLimitCores = s.LimitCores
+	if n := len(s.Changes); n > 0 && s.resolved && workload.Enough(s.Changes[n-1]) && s.LimitCores != nil {
+		s.NeededLimitCores = new(cmp.Or(verdict.FinalLimit(s.Changes), *s.LimitCores))
+		s.Step = false
+	}
+	if workload.OffersFinalLimit(w) {
+		s.ReplaceAdvice(w.Status)
 	}
 }
 
@@ -162,42 +167,26 @@ func (s *Summary) row() v1alpha1.Replica {
 	return r
 }
 
-// TakeEvidence copies a workload's metrics into the summary, and recomputes the excess of the CPU requests. A
-// missing metric generally keeps its old value. The summary then no longer counts as resolved.
-func (s *Summary) TakeEvidence(e v1alpha1.WorkloadEvidence) {
-	s.ThrottlePercentage = cmp.Or(e.WorstThrottlePercentage, e.ThrottlePercentage, s.ThrottlePercentage)
-	s.LimitCores = cmp.Or(e.CPULimitCores, s.LimitCores)
-	s.NeededLimitCores = cmp.Or(e.NeededCPULimitCores, s.NeededLimitCores)
-	s.RequestCores = cmp.Or(e.CPURequestCores, s.RequestCores)
+// takeEvidence copies a workload's metrics into the summary, and computes the excess of the CPU requests.
+func (s *Summary) takeEvidence(e v1alpha1.WorkloadEvidence) {
+	s.LimitCores = e.CPULimitCores
+	s.NeededLimitCores = e.NeededCPULimitCores
+	s.RequestCores = e.CPURequestCores
 	s.Step = e.RecommendedIsStep
 	s.latencySensitive = e.LatencySensitive
-	s.resolved = false
-	s.window = e.PeriodSeconds
-	s.UsageCores = cmp.Or(e.CPUUsageCores, s.UsageCores)
+	s.Curve = v1alpha1.WithPresent(e.Curve, e.ThrottlePercentage, e.CPULimitCores)
+	s.DelayLowerBoundSeconds = e.ThrottleDelayLowerBoundSeconds
 
-	if e.LastRunAt != nil {
-		s.window = nil // The window does not end now.
-	}
 	if s.Container == "" { // The empty name stands for a pod-level limit.
-		s.PodLimit = cmp.Or(e.PodLimit, s.PodLimit, &v1alpha1.PodLimit{})
+		s.PodLimit = cmp.Or(e.PodLimit, &v1alpha1.PodLimit{})
 	}
-	observedFullDay := e.ObservedHours != nil && *e.ObservedHours >= workload.Day
-	if observedFullDay {
+	if ptr.Deref(e.ObservedHours, 0) >= workload.Day {
 		s.NeededRequestCores = e.NeededCPURequestCores
 	}
 	if e.Replicas != nil {
 		s.Replicas = new(float64(*e.Replicas))
 	}
-	if curve := v1alpha1.WithPresent(e.Curve, e.ThrottlePercentage, e.CPULimitCores); len(curve) > 0 {
-		s.Curve = curve
-	}
-	s.DelayLowerBoundSeconds = cmp.Or(s.DelayLowerBoundSeconds, e.ThrottleDelayLowerBoundSeconds)
 
-	if s.WorstReplica != nil { // The values stay with the replica of the impact.
-		s.takeRow(*s.WorstReplica)
-	}
-
-	s.NeedlessCores = nil
 	if need := cmp.Or(s.NeededRequestCores, s.NeededLimitCores); s.RequestCores != nil && need != nil {
 		excessPerReplica := max(0, *s.RequestCores-*need)
 		s.NeedlessCores = new(ptr.Deref(s.Replicas, 1) * excessPerReplica)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 func TestAGenerousStepGetsTheMeasuredNeed(t *testing.T) {
@@ -44,6 +45,6 @@ func TestAGenerousStepGetsTheMeasuredNeed(t *testing.T) {
 		last.NeededCores = c.neededCores
 		last.NeedMeasuredSeconds = 270
 
-		assert.Equal(t, c.want, describeNeed(last, highestRaisedLimit(changes)), name)
+		assert.Equal(t, c.want, describeNeed(last, verdict.HighestRaisedLimit(changes)), name)
 	}
 }

@@ -25,7 +25,7 @@ func (s *Summary) NoteChangedLimit(cores float64) {
 	s.ChangedLimitCores = &cores
 	s.Curve = nil
 
-	stillRaises := cores > 0 && s.RecommendedCores() > cores && s.Problem(LimitTooHigh) == nil
+	stillRaises := cores > 0 && s.RecommendedCores() > cores && s.Problem(LimitTooHigh) == nil && !s.resolved
 	if stillRaises {
 		s.Recommendations = slices.DeleteFunc(slices.Clone(s.Recommendations), func(r v1alpha1.Recommendation) bool {
 			return r.Action == limit.RunningLimitAction // This limit may be below the changed limit.

@@ -289,7 +289,7 @@ func (s *Summary) describeThrottling(p Problem) string {
 
 	switch {
 	case countsAffectedReplicas(r):
-		text += fmt.Sprintf(" (%d of %d pods affected)", r.AffectedReplicas, r.Replicas)
+		text += " (" + countAffected(r) + " pods affected)"
 	case r.Pod != "" && r.Replicas > 1:
 		text += fmt.Sprintf(", in the worst of %d pods", r.Replicas)
 	case r.Pod != "": // There was only one pod.

@@ -15,6 +15,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -51,8 +52,14 @@ func (s *Summary) Result() []string {
 		compareValues(c, "Throttled periods", c.BeforePercentage, cmp.Or(c.MeasuredPercentage, c.InterimPercentage), Percent),
 		compareValues(c, "CPU usage", c.Before.CPUUsageCores, c.After.CPUUsageCores, limit.Format),
 		compareLoad(c.Comparison),
-		describeNeed(c, highestRaisedLimit(s.Changes)),
+		describeNextCause(c),
 	)
+	switch {
+	case s.resolved && verdict.AwaitsFinalLimit(c):
+		all = append(all, describeFinalLimit(c))
+	case verdict.FinalLimit(s.Changes) == 0:
+		all = append(all, describeNeed(c, verdict.HighestRaisedLimit(s.Changes)))
+	}
 	all = slices.DeleteFunc(all, func(sentence string) bool { return sentence == "" })
 
 	return append(all, unknowns...)
@@ -286,17 +293,6 @@ func compareRestarts(c v1alpha1.WorkloadChange) string {
 	default:
 		return fmt.Sprintf("Restarts went from %d to %d.", before, *after)
 	}
-}
-
-// highestRaisedLimit returns the highest limit in cores that was too low, or 0.
-func highestRaisedLimit(changes []v1alpha1.WorkloadChange) (cores float64) {
-	for _, c := range changes {
-		wasRaised := c.LimitCores > c.FromCores || c.LimitCores == 0
-		if wasRaised {
-			cores = max(cores, c.FromCores)
-		}
-	}
-	return cores
 }
 
 // describeNeed returns "" unless a raise has ended the throttling, and was clearly higher than needed since. A need

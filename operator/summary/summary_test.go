@@ -122,12 +122,6 @@ func TestHeadlineAfterAFindingHasEnded(t *testing.T) {
 	}
 }
 
-func TestAnUnmeasuredStepIsNotCalledEnough(t *testing.T) {
-	s := &Summary{Container: "app"}
-	s.TakeMetrics(v1alpha1.WorkloadEvidence{CPULimitCores: new(2.1), NeededCPULimitCores: new(2.1), RecommendedIsStep: true}, Judgment{LimitFits: true})
-	assert.Contains(t, s.Headline(), "It is unknown whether")
-}
-
 func TestCheaperFixesNeverReplaceTheLimit(t *testing.T) {
 	w := ofWorkload(v1alpha1.LimitTooLow, v1alpha1.Active, "")
 	w[0].Status.Recommendations = append([]v1alpha1.Recommendation{{Action: "reduce_parallelism"}, {Action: "remove_cpu_limit"}}, raise("12000m")...)

@@ -25,10 +25,8 @@ func (s *Summary) AdvisesOnOnePod() bool {
 // have. It requires [Summary.AdvisesOnOnePod].
 func (s *Summary) AdviseOnTemplate(t workload.Template, now time.Time) {
 	t.ExclusiveCPUs = s.HasExclusiveCPUs()
-	w, _ := workload.Merge(nil, t, s.reportPodsLimit(), now)
-	if w == nil || w.Status.Phase != v1alpha1.Active {
-		return
-	}
+	id := workload.ID{Namespace: s.Namespace, Kind: s.Kind, Name: s.Name, Container: s.Container}
+	w := workload.Advise(id, s.observePod(), t, now)
 
 	s.ReplaceAdvice(w.Status)
 
@@ -36,16 +34,11 @@ func (s *Summary) AdviseOnTemplate(t workload.Template, now time.Time) {
 	s.AddCheaperFix(known.Fixes()...)
 }
 
-func (s *Summary) reportPodsLimit() workload.Report {
+func (s *Summary) observePod() v1alpha1.Observation {
 	d, _ := s.Advice().Decision()
-	r := workload.Report{
-		Namespace:  s.Namespace,
-		Kind:       s.Kind,
-		Name:       s.Name,
-		Container:  s.Container,
+	r := v1alpha1.Observation{
+		Source:     v1alpha1.ObservedByPods,
 		Finding:    v1alpha1.LimitTooLow,
-		FromPods:   true,
-		Firing:     true,
 		Confidence: s.Advice().Confidence,
 		Evidence: v1alpha1.WorkloadEvidence{
 			CPULimitCores:       s.LimitCores,

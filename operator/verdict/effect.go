@@ -16,7 +16,7 @@ import (
 )
 
 // This file measures how a workload runs after a change of its CPU limit. It reads the exporters'
-// records, because pods that are no longer throttled send no events and have no metrics about requests.
+// records, because pods that are no longer throttled have no finding.
 
 const (
 	// EffectInterval is the time between two measurements.
@@ -57,7 +57,7 @@ func (e *Effect) useHiddenDelay() bool {
 	return true
 }
 
-// KeepLowerBound marks a delay if the delay before the change was a lower bound. Neither the records nor Prometheus
+// KeepLowerBound marks a delay if the delay before the change was a lower bound. The records do not
 // show whether a server streams its responses.
 func (e *Effect) KeepLowerBound(before v1alpha1.Performance) {
 	if before.DelayIsLowerBound && ptr.Deref(e.DelaySeconds, 0) >= delay.MinStatedSeconds {
@@ -138,7 +138,17 @@ func MeetsBudget(c v1alpha1.WorkloadChange) bool {
 // AwaitsProof reports whether a recent change seems to be enough, but has not been measured in all replicas
 // or under the peak load. c may be nil.
 func AwaitsProof(c *v1alpha1.WorkloadChange, now time.Time) bool {
-	return c != nil && MeetsBudget(*c) && !harm.IsRepresentative(*c) && now.Sub(c.ObservedAt.Time) < proofWait
+	if c == nil || !MeetsBudget(*c) || now.Sub(c.ObservedAt.Time) >= proofWait {
+		return false
+	}
+
+	return !harm.IsRepresentative(*c) || (canHaveFinalLimit(*c) && !SawFinalLoad(*c))
+}
+
+// AwaitsRun reports whether a change has no final measurement although that is overdue, as between the runs of a
+// CronJob. c may be nil.
+func AwaitsRun(c *v1alpha1.WorkloadChange, now time.Time) bool {
+	return c != nil && c.MeasuredPercentage == nil && !IsEffectDue(c, now) && now.Sub(c.ObservedAt.Time) < history
 }
 
 // SpanAfter returns the time in which to measure the new limit. A later proof covers only the last
@@ -146,6 +156,9 @@ func AwaitsProof(c *v1alpha1.WorkloadChange, now time.Time) bool {
 func SpanAfter(c *v1alpha1.WorkloadChange, now time.Time) event.Span {
 	if IsEffectDue(c, now) {
 		return event.Span{Start: c.ObservedAt.Add(-noticeDelay), End: now}
+	}
+	if AwaitsRun(c, now) {
+		return event.Span{Start: now.Add(-event.RecordKept), End: now}
 	}
 	return event.Span{Start: now.Add(-delay.Window - EffectInterval), End: now}
 }

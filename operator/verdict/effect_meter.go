@@ -115,12 +115,12 @@ type total struct {
 	periods, throttledPeriods, throttledSeconds evidence.Number
 
 	// These fields cover only the last minutes of a run, so that the final values exclude the startup.
-	recentSeconds, cpuSeconds evidence.Number
-	requests                  delay.Tally
-	steps                     delay.Steps
-	isHarmed                  bool // the exporter's last verdict
-	queue                     delay.Queue
-	datagrams                 datagramTally
+	recentSeconds, cpuSeconds, waitSeconds evidence.Number
+	requests                               delay.Tally
+	steps                                  delay.Steps
+	isHarmed                               bool // the exporter's last verdict
+	queue                                  delay.Queue
+	datagrams                              datagramTally
 }
 
 // addRun adds steps of a run, which lasts from a container's start to its next exit.
@@ -147,6 +147,7 @@ func (t *total) addRun(run *event.ContainerRecord, steps []event.RecordedStep) {
 		if isRecent {
 			t.recentSeconds = t.recentSeconds.Plus(evidence.Measured(s.Seconds))
 			t.cpuSeconds = t.cpuSeconds.Plus(evidence.Optional(s.CPUSeconds))
+			t.waitSeconds = t.waitSeconds.Plus(evidence.Optional(s.RunqueueWaitSeconds))
 			t.requests.Add(s.Requests)
 			t.steps = append(t.steps, s.Requests)
 			t.isHarmed = s.RequestsHarmed
@@ -184,6 +185,7 @@ func (e *Effect) addContainer(t *total) {
 	}
 	e.Seconds = max(e.Seconds, t.seconds)
 	e.CPUUsageCores = round(t.cpuSeconds.Over(t.recentSeconds).Plus(evidence.Optional(e.CPUUsageCores)))
+	e.CPUWaitCores = round(t.waitSeconds.Over(t.recentSeconds).Plus(evidence.Optional(e.CPUWaitCores)))
 
 	const unknown = -1 // lower than any measured value
 	throttled := t.throttledPeriods.Over(t.periods).Times(100).Clamp(0, 100)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
@@ -25,94 +24,64 @@ func delayOf(seconds float64) *v1alpha1.Impact {
 }
 
 func TestOnlyPodsShowCurrentHarm(t *testing.T) {
-	recorded := func(seconds float64, isUnfinished bool) *v1alpha1.Impact {
-		past := delayOf(seconds)
-		past.LastSeen = &metav1.Time{Time: noon}
-		past.SourceSilent = isUnfinished
-		return past
-	}
 	harmed := delayedReplica("web", 0.2, 0.3)
 	calm := delayedReplica("web", 0.2, 0)
-	type check struct {
-		pod  verdict.Replica
-		past *v1alpha1.Impact
-	}
+	missed := harm.PeakEndedAt(v1alpha1.Replica{Pod: "web", LimitCores: 0.2, NeededCPULimitCores: needed, Impact: delayOf(0.9)}, noon)
 
 	for name, c := range map[string]struct {
-		checks  []check
-		want    string
-		percent float64
+		checks []verdict.Replica
+		peaks  []v1alpha1.Replica
+		want   string
 	}{
-		"light throttling":             {[]check{{calm, nil}}, "none measured", 16},
-		"a harmed pod":                 {[]check{{harmed, recorded(0.9, true)}}, "latency +300ms", 70},
-		"the harm has ended":           {[]check{{harmed, nil}, {calm, recorded(0.3, true)}}, "latency +300ms (past)", 70},
-		"the events don't arrive":      {[]check{{calm, recorded(0.9, true)}}, "latency +900ms (stale)", 16},
-		"that harm has ended":          {[]check{{calm, recorded(0.9, true)}, {calm, recorded(0.9, false)}}, "latency +900ms (past)", 16},
-		"the operator missed the harm": {[]check{{calm, recorded(0.9, false)}}, "latency +900ms (past)", 16},
+		"only the week shows throttling": {[]verdict.Replica{calm}, nil, "none measured"},
+		"a harmed pod":                   {[]verdict.Replica{harmed}, nil, "latency +300ms"},
+		"the harm has ended":             {[]verdict.Replica{harmed, calm}, nil, "latency +300ms (past)"},
+		"the operator missed the harm":   {[]verdict.Replica{calm}, []v1alpha1.Replica{missed}, "latency +900ms (past)"},
 	} {
-		in := verdict.Input{Config: verdict.Config{Polled: true}, PodFindingsRead: true, Now: noon}
-		for _, next := range c.checks {
-			polled := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true, Finding: v1alpha1.LimitTooLow}
-			polled.Evidence = v1alpha1.WorkloadEvidence{
-				CPULimitCores: new(0.2), NeededCPULimitCores: new(needed), ThrottlePercentage: new(16.0), PastImpact: next.past,
-				Requests: &v1alpha1.Requests{PerSecond: 5, SlowestSeconds: new(0.6), SlowestThrottledSeconds: new(0.5)},
-			}
-			in.Replicas = []verdict.Replica{next.pod}
+		in := verdict.Input{Polled: true, Week: weekNeeding(needed, 0.2), PodPeaks: c.peaks, Now: noon}
+		for _, pod := range c.checks {
+			in.Replicas = []verdict.Replica{pod}
 			in.Now = in.Now.Add(time.Minute)
-			in.Previous, _ = workload.Next(in, workload.Template{}, polled)
+			in.Previous, _ = workload.Next(web, in, workload.Template{})
 		}
 
-		s := summarize(in.Previous)
-		assert.Equal(t, c.want, s.Columns().Impact, name)
-		assert.Equal(t, &c.percent, s.ShownThrottling(), name)
+		assert.Equal(t, c.want, summarize(in.Previous).Columns().Impact, name)
 	}
 }
 
 func TestALowerBoundIsNews(t *testing.T) {
-	measured := delayedReplica("web", 0.2, 0.4).Evidence[0]
-	bound := measured
-	bound.Impact = delayOf(0.4)
-	bound.Impact.LowerBound = true
+	measured := delayedReplica("web", 0.2, 0.4)
+	bound := withEvidence(measured, func(o *v1alpha1.Observation) {
+		o.Impact = delayOf(0.4)
+		o.Impact.LowerBound = true
+	})
 
-	_, news := verdict.SteadyPods(measured, bound)
-	assert.True(t, news)
+	w := decideInTurn(nil, noon, [][]verdict.Replica{{measured}})
+	w, _ = workload.Next(web, verdict.Input{Previous: w, Replicas: []verdict.Replica{bound}, Now: noon.Add(time.Second)}, workload.Template{})
+
+	assert.Equal(t, "latency +400ms or more", w.Status.Columns.Impact)
 }
 
-func TestALateFixIsComparedWithTheIncident(t *testing.T) {
-	bound := delayOf(0.15)
-	bound.LowerBound = true
-	bound.LastSeen = &metav1.Time{Time: noon}
-	polled := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true, Finding: v1alpha1.LimitTooLow}
-	polled.Evidence = v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), NeededCPULimitCores: new(needed), ThrottlePercentage: new(4.0), PastImpact: bound}
-	calm := []verdict.Replica{delayedReplica("web", 0.2, 0)}
-	onlyRecorded, _ := workload.Next(verdict.Input{Replicas: calm, Now: noon.Add(7 * time.Minute)}, workload.Template{}, polled)
+func TestALateFixIsComparedWithTheWorstPeak(t *testing.T) {
+	at := func(seconds float64) []verdict.Replica { return []verdict.Replica{delayedReplica("web", 0.2, seconds)} }
+	fixed := []verdict.Replica{delayedReplica("new", needed, 0)}
+	w := decideInTurn(nil, noon, [][]verdict.Replica{at(2.3), at(0), at(0.113), at(0), fixed})
 
-	for want, w := range map[string]*v1alpha1.WorkloadWhisper{
-		"went from 150 ms to 20 ms":                   decideInTurn(nil, noon, [][]verdict.Replica{{delayedReplica("web", 0.2, 0.15)}, calm}),
-		"went from at least 150 ms to at least 20 ms": onlyRecorded,
-	} {
-		after := polled
-		after.Finding = ""
-		after.Evidence = v1alpha1.WorkloadEvidence{
-			CPULimitCores: new(needed), ThrottlePercentage: new(0.5),
-			Requests: &v1alpha1.Requests{PerSecond: 5, SlowestSeconds: new(0.05), SlowestThrottledSeconds: new(0.02)},
-		}
-		in := verdict.Input{Previous: w, Replicas: []verdict.Replica{delayedReplica("new", needed, 0)}, PodFindingsRead: true, Now: noon.Add(30 * time.Minute)}
-		w, _ = workload.Next(in, workload.Template{}, after)
+	effect := &verdict.Effect{Replica: v1alpha1.Replica{LimitCores: needed, ThrottlePercentage: new(0.5)}, Seconds: 600}
+	effect.DelaySeconds = new(0.02)
+	w, _ = workload.Next(web, verdict.Input{Previous: w, Replicas: fixed, Effect: effect, Now: noon.Add(2 * time.Hour)}, workload.Template{})
 
-		assert.Equal(t, "The latency that the CPU limit adds "+want+".", cmp.Or(summarize(w).Result()...))
-	}
+	assert.Equal(t, "The latency that the CPU limit adds went from 2.3 s to 20 ms.", cmp.Or(summarize(w).Result()...))
 }
 
 func TestAPeakHasTheTimeOfItsDelay(t *testing.T) {
 	delayedAt := noon.Add(40 * time.Second)
 	peak := harm.PeakEndedAt(v1alpha1.Replica{Pod: "web", LimitCores: 0.2, Impact: delayOf(0.9)}, delayedAt)
 	in := verdict.Input{
-		Previous:        decideInTurn(nil, noon, [][]verdict.Replica{{delayedReplica("web", 0.2, 0.9)}}),
-		Replicas:        []verdict.Replica{delayedReplica("web", 0.2, 0)},
-		PodPeaks:        []v1alpha1.Replica{peak},
-		PodFindingsRead: true,
-		Now:             noon.Add(4 * time.Minute),
+		Previous: decideInTurn(nil, noon, [][]verdict.Replica{{delayedReplica("web", 0.2, 0.9)}}),
+		Replicas: []verdict.Replica{delayedReplica("web", 0.2, 0)},
+		PodPeaks: []v1alpha1.Replica{peak},
+		Now:      noon.Add(4 * time.Minute),
 	}
 
 	v := verdict.Decide(in)
@@ -121,11 +90,11 @@ func TestAPeakHasTheTimeOfItsDelay(t *testing.T) {
 }
 
 func TestALowerLimitNeedsTheWorkloadsBudget(t *testing.T) {
-	lower := v1alpha1.Observation{Source: v1alpha1.ObservedByPrometheus, Finding: v1alpha1.LimitTooHigh}
+	lower := &verdict.Week{ReadAt: noon, MayLower: true}
 	lower.Evidence = v1alpha1.WorkloadEvidence{CPULimitCores: new(4.0), NeededCPULimitCores: new(1.0), BudgetPercentage: new(1.0)}
 
 	for budget, want := range map[float64]verdict.Outcome{0.1: verdict.Recovered, 1: verdict.Reported, 5: verdict.Recovered} {
-		v := verdict.Decide(verdict.Input{Reports: []verdict.Report{{Observation: lower, Firing: true}}, BudgetPercentage: budget})
+		v := verdict.Decide(verdict.Input{Workload: web.Ref(), Week: lower, BudgetPercentage: budget})
 		assert.Equal(t, want, v.Outcome, budget)
 	}
 }

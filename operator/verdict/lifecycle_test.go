@@ -180,8 +180,6 @@ func TestTheStartSurvivesAChangeOfSource(t *testing.T) {
 	w := newWorld(t, "Deployment", time.Minute)
 	began := w.now
 	w.unscraped = true
-	w.pass(9 * time.Minute)
-	assert.Equal(t, "none", w.state(), "the pod waits for Prometheus")
 
 	for _, reason := range []string{v1alpha1.ReasonPodFindings, v1alpha1.ReasonMeasured} {
 		w.pass(4 * time.Minute)

@@ -2,8 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"slices"
-	"time"
 
 	"k8s.io/utils/ptr"
 
@@ -11,36 +9,26 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 )
 
-// lastRunPrecision is the maximum error of LastRunAt, which can be this much later than the real end
-// of a run.
-const lastRunPrecision = 5 * time.Minute
-
 // currentLimit returns the lowest limit of the running pods, or the limit of the next run if no pod runs.
-// The API server is more recent than any report.
-func (in Input) currentLimit(observed []v1alpha1.Observation, reports []Report) *float64 {
+// The API server is more recent than Prometheus. week may be nil.
+func (in Input) currentLimit(week *Week) *float64 {
 	if running := in.runningLimits(); len(running) > 0 {
 		return new(lowestLimit(running))
 	}
 
-	// The API server shows no pods, so start from the stored limit, and let the new reports update it.
-	cores := LastLimit(in.Previous)
-	running := slices.ContainsFunc(observed, in.showsRunningPods)
-	for _, r := range reports {
-		switch {
-		case r.NoLimit:
-			return new(0.0)
-		case r.Evidence.CPULimitCores != nil && !in.repeatsLimit(r):
-			cores = ReportedLimit(in.Previous, r.Evidence)
-			running = running || in.showsRunningPods(r.Observation)
+	var ofWeek *float64
+	if week != nil && !week.ReadAt.IsZero() {
+		ofWeek = new(ptr.Deref(week.Evidence.CPULimitCores, 0))
+		if !in.Cluster.PodsKnown && week.Evidence.LastRunAt == nil { // Only Prometheus sees the running pods.
+			return ofWeek
 		}
 	}
 
-	templateApplies := cores == nil || (!running && !in.isTemplateOverridden())
-	if templateApplies {
-		return cmp.Or(in.Cluster.TemplateCores, cores)
+	last := cmp.Or(LastLimit(in.Previous), ofWeek)
+	if last != nil && in.isTemplateOverridden() {
+		return last
 	}
-
-	return cores
+	return cmp.Or(in.Cluster.TemplateCores, last)
 }
 
 // templateLimit returns the pod template's limit in cores, or 0 if that limit was removed. It returns nil
@@ -62,22 +50,6 @@ func lowestLimit(all []float64) (lowest float64) {
 		}
 	}
 	return lowest
-}
-
-// showsRunningPods reports whether an observation implies that pods are running, although the API server shows
-// none. LastRunAt is set only after the last pod has ended.
-func (in Input) showsRunningPods(o v1alpha1.Observation) bool {
-	if in.Cluster.PodsKnown && o.Source != v1alpha1.ObservedByPrometheus {
-		return false
-	}
-	return o.EndsAt == nil && o.Evidence.LastRunAt == nil
-}
-
-// repeatsLimit reports whether a report's limit may be a leftover from before the last change.
-func (in Input) repeatsLimit(r Report) bool {
-	return r.Source == v1alpha1.ObservedByPods && slices.ContainsFunc(Observations(in.Previous), func(o v1alpha1.Observation) bool {
-		return o.Source == r.Source && haveSameLimit(o, r.Observation)
-	})
 }
 
 // isTemplateOverridden reports whether the pods were measured at another limit, although the template
@@ -113,15 +85,4 @@ func LastLimit(w *v1alpha1.WorkloadWhisper) *float64 {
 		return &c.LimitCores
 	}
 	return cmp.Or(w.Status.LimitCores, w.Spec.Evidence.CPULimitCores)
-}
-
-// ReportedLimit returns the limit in new evidence. If the evidence is about a run that ended before
-// w's last change, it returns the limit of that change instead. w may be nil.
-func ReportedLimit(w *v1alpha1.WorkloadWhisper, e v1alpha1.WorkloadEvidence) *float64 {
-	c := LastChange(w)
-	changedAfterRun := c != nil && e.LastRunAt != nil && c.ObservedAt.After(e.LastRunAt.Add(-lastRunPrecision))
-	if changedAfterRun {
-		return &c.LimitCores
-	}
-	return e.CPULimitCores
 }

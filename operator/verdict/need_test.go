@@ -16,7 +16,15 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
-var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+var (
+	noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	web  = workload.ID{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app"}
+)
+
+// weekNeeding returns a week in which a limit was too low.
+func weekNeeding(needed, tooLow float64) *verdict.Week {
+	return &verdict.Week{ReadAt: noon, CostlyCores: tooLow, Evidence: v1alpha1.WorkloadEvidence{CPULimitCores: &tooLow, NeededCPULimitCores: &needed}}
+}
 
 // withEvidence returns a copy of a replica with a changed observation.
 func withEvidence(r verdict.Replica, change func(*v1alpha1.Observation)) verdict.Replica {
@@ -43,15 +51,14 @@ func asStep(r verdict.Replica) verdict.Replica {
 // decideInTurn checks a workload every 15 minutes, each time with the next replicas. No state survives in
 // memory, as after a restart of the operator.
 func decideInTurn(w *v1alpha1.WorkloadWhisper, start time.Time, checks [][]verdict.Replica) *v1alpha1.WorkloadWhisper {
-	container := "app"
+	id := web
 	if w != nil {
-		container = w.Spec.ContainerName
+		id.Container = w.Spec.ContainerName
 	}
-	report := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: container, Firing: true}
 
 	for i, replicas := range checks {
-		in := verdict.Input{Previous: w, Replicas: replicas, PodFindingsRead: true, Now: start.Add(time.Duration(i) * 15 * time.Minute)}
-		w, _ = workload.Next(in, workload.Template{}, report)
+		in := verdict.Input{Previous: w, Replicas: replicas, Now: start.Add(time.Duration(i) * 15 * time.Minute)}
+		w, _ = workload.Next(id, in, workload.Template{})
 	}
 	return w
 }
@@ -117,44 +124,22 @@ func TestAPeakOutlastsALowerNeedFromPrometheus(t *testing.T) {
 	calm := []verdict.Replica{delayedReplica("calm", 0.4, 0)}
 	w := decideInTurn(nil, noon, [][]verdict.Replica{{peak}, calm})
 
-	polled := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true, Finding: v1alpha1.LimitTooLow}
-	polled.Evidence = v1alpha1.WorkloadEvidence{CPULimitCores: new(0.4), NeededCPULimitCores: new(0.9)}
-	in := verdict.Input{Config: verdict.Config{Polled: true}, Previous: w, Replicas: calm, Now: noon.Add(time.Hour)}
-	w, _ = workload.Next(in, workload.Template{}, polled)
+	in := verdict.Input{Polled: true, Week: weekNeeding(0.9, 0.4), Previous: w, Replicas: calm, Now: noon.Add(time.Hour)}
+	w, _ = workload.Next(web, in, workload.Template{})
 
 	assert.Equal(t, "1800m", w.Status.Columns.SetTo)
 }
 
-func TestACrashLoopKeepsItsStep(t *testing.T) {
-	crashing := withEvidence(asStep(delayedReplica("web", 0.1, 1)), func(o *v1alpha1.Observation) {
-		o.Impact = &v1alpha1.Impact{Type: v1alpha1.ImpactRestarts, Count: 64}
-		o.Evidence = v1alpha1.WorkloadEvidence{WorstPod: "web", CPULimitCores: new(0.1), NeededCPULimitCores: new(1.1), RecommendedIsStep: true, Restarts: new(int64(64))}
-	})
-	delayed := asStep(needing(1.1, delayedReplica("web", 0.1, 1)))
+func TestTheHighestNeedOfThePodsAndTheWeekCounts(t *testing.T) {
+	replicas := []verdict.Replica{asStep(delayedReplica("web", 0.1, 1))}
 
-	for name, c := range map[string]struct {
-		replica verdict.Replica
-		finding v1alpha1.Finding
-		polled  v1alpha1.WorkloadEvidence
-		want    string
-	}{
-		"a lower step":     {crashing, v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{NextCPULimitCores: new(0.2)}, "1100m"},
-		"a lower estimate": {crashing, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{NeededCPULimitCores: new(0.2), RecommendedIsStep: true}, "1100m"},
-		"a higher step":    {crashing, v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{NextCPULimitCores: new(2.2)}, "2200m"},
-		"a measured need":  {crashing, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{NeededCPULimitCores: new(0.5)}, "500m"},
-		"no restart":       {delayed, v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{NextCPULimitCores: new(0.2)}, "200m"},
-	} {
-		replicas := []verdict.Replica{c.replica}
-		w := decideInTurn(nil, noon, [][]verdict.Replica{replicas})
+	for ofWeek, want := range map[float64]string{0.2: "1100m", 2.2: "2200m"} {
+		in := verdict.Input{Polled: true, Week: weekNeeding(ofWeek, 0.1), Replicas: replicas, Now: noon.Add(time.Minute)}
+		in.Previous = decideInTurn(nil, noon, [][]verdict.Replica{replicas})
+		w, _ := workload.Next(web, in, workload.Template{})
 
-		polled := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true, Finding: c.finding}
-		polled.Evidence = c.polled
-		polled.Evidence.CPULimitCores = new(0.1)
-		in := verdict.Input{Config: verdict.Config{Polled: true}, Previous: w, Replicas: replicas, PodFindingsRead: true, Now: noon.Add(time.Minute)}
-		w, _ = workload.Next(in, workload.Template{}, polled)
-
-		assert.Equal(t, c.want, w.Status.Columns.SetTo, name)
-		assert.Equal(t, c.want, summarize(w).Columns().SetTo, name)
+		assert.Equal(t, want, w.Status.Columns.SetTo)
+		assert.Equal(t, want, summarize(w).Columns().SetTo)
 	}
 }
 

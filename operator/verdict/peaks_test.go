@@ -17,7 +17,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 func (w *world) summary() *summary.Summary {
@@ -118,9 +117,9 @@ func TestAnEarlyFixGetsTheEarlierLatency(t *testing.T) {
 		starting bool
 		state    string
 	}{
-		"a new finding":                   {0, false, throttled},
-		"a starting pod":                  {0, true, "none"},
-		"a pod that waits for Prometheus": {time.Minute, false, "none"},
+		"a new finding":   {0, false, throttled},
+		"a starting pod":  {0, true, throttled},
+		"with Prometheus": {time.Minute, false, throttled},
 	} {
 		w := newWorld(t, "Deployment", c.polls)
 		w.starting = c.starting
@@ -167,21 +166,13 @@ func TestQueuedWorkIsRememberedAndGetsAResult(t *testing.T) {
 		}).Visit)
 		rollOut(needed)(w)
 		w.pass(12 * time.Minute)
-		assert.Equal(t, "The queue time, including any background work, went from about 300 ms to about 4 ms.", w.summary().Result()[0])
+		assert.Equal(t, "The queue time, including any background work, went from about 800 ms to about 4 ms.", w.summary().Result()[0])
 	}
 }
 
 func TestHarmDoesNotContinueWithoutReports(t *testing.T) {
-	in := verdict.Input{Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
-	check := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true}
-	polled := check
-	polled.Finding = v1alpha1.LimitTooLow
-	polled.Evidence = delayedReplica("web-1", 0.2, 0.9).Evidence[0].Evidence
-	polled.Impact = delayOf(0.9) // as an earlier release stored it
-	in.Previous, _ = workload.Next(in, workload.Template{}, polled)
-
-	in.Now = in.Now.Add(2 * time.Hour)
-	w, _ := workload.Next(in, workload.Template{}, check)
+	w := decideInTurn(nil, noon, [][]verdict.Replica{{delayedReplica("web-1", 0.2, 0.9)}})
+	w = decideInTurn(w, noon.Add(2*time.Hour), [][]verdict.Replica{nil})
 
 	assert.Contains(t, harm.Describe(w.Status.Impact), "900 ms on Mar 1 at 12:00 UTC")
 }

@@ -31,12 +31,50 @@ func LimitOfPod(w *v1alpha1.KernelWhisper) (advice.Limit, bool) {
 	return advice.OfWhisper(w).OwnLimit()
 }
 
-// PeakOfPod returns the worst harm that a verified exporter has reported, once that harm has ended.
-func PeakOfPod(w *v1alpha1.KernelWhisper) (v1alpha1.Replica, bool) {
-	peak := v1alpha1.Replica{Pod: w.Spec.PodName, LimitCores: ptr.Deref(w.Spec.Evidence.CPULimitCores, 0), Impact: w.Status.Peak}
-	hasEnded := !harm.Continues(w.Status.Impact) && w.Status.Reason() != v1alpha1.ReasonSilent
+// PeakOfPod returns what a verified exporter's finding remembers: its worst harm, or else its last values if the problem
+// has ended. podHasEnded is true after a pod's last run.
+func PeakOfPod(w *v1alpha1.KernelWhisper, podHasEnded bool) (v1alpha1.Replica, bool) {
+	st := &w.Status
+	if w.Spec.Source != v1alpha1.SourceEBPF || w.Spec.Unverified || w.Spec.DetectedAt == nil {
+		return v1alpha1.Replica{}, false
+	}
 
-	return peak, peak.Impact != nil && hasEnded && !w.Spec.Unverified
+	own, hasNeed := advice.OfWhisper(w).OwnLimit()
+	hasEnded := podHasEnded || st.Phase == v1alpha1.Resolved
+	hasPeak := st.Peak != nil && (hasNeed || !harm.Continues(st.Impact))
+	if !hasPeak && (!hasEnded || !hasNeed || w.Spec.Evidence.Starting) {
+		return v1alpha1.Replica{}, false
+	}
+
+	shown := cmp.Or(st.Impact, harm.WithoutVerdict(w.Ref(), v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{}))
+	if w.Spec.SignalType == event.TypeContainerRestart {
+		shown = harm.OfFinding(w)
+	}
+
+	r := harm.PeakEndedAt(harm.ReplicaFromEvidence(measurementsOf(w), shown), w.Spec.DetectedAt.Time)
+	r.Pod = w.Spec.PodName
+	r.LimitCores = ptr.Deref(advice.OfWhisper(w).CPULimit(), 0)
+	r.NeededCPULimitCores = own.Cores()
+	r.RecommendedIsStep = hasNeed && own.Kind != limit.Enough
+
+	if hasPeak {
+		r.Impact = st.Peak.DeepCopy()
+		r.Impact.SourceSilent = shown.SourceSilent
+		takePeakLoad(&r, st.AtPeak)
+	}
+	return r, r.LimitCores > 0 && harm.IsPast(r.Impact)
+}
+
+// takePeakLoad replaces the values of a pod's last report. load may be nil.
+func takePeakLoad(r *v1alpha1.Replica, load *v1alpha1.PeakLoad) {
+	if load != nil {
+		r.ThrottlePercentage = &load.ThrottlePercentage
+		r.CPUUsageCores = &load.CPUUsageCores
+		r.RequestsPerSecond = load.RequestsPerSecond
+		r.SlowestRequestsSeconds = load.SlowestRequestsSeconds
+	}
+
+	r.Performance = harm.WithImpact(r.Performance, r.Impact)
 }
 
 // ObservePod converts the finding of one pod, and the higher limit that its evidence supports. The exporter
@@ -129,6 +167,7 @@ func HasNews(before, after *v1alpha1.KernelWhisper) bool {
 		before.Status.Reporter != after.Status.Reporter
 	otherHarm := harm.HasChanged(was.Impact, is.Impact) || !ptr.Equal(was.Restarts, is.Restarts)
 	otherSeverity := before.Spec.Severity != after.Spec.Severity
+	worsePeak := harm.IsClearlyWorse(after.Status.Peak, before.Status.Peak)
 
-	return oldLimit != newLimit || otherState || otherSender || otherHarm || otherSeverity || harm.HasReplicaChanged(was, is)
+	return oldLimit != newLimit || otherState || otherSender || otherHarm || otherSeverity || worsePeak || harm.HasReplicaChanged(was, is)
 }

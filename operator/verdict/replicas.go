@@ -3,9 +3,7 @@ package verdict
 import (
 	"cmp"
 	"slices"
-	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
@@ -17,7 +15,7 @@ import (
 // Replica is a pod of the workload.
 type Replica struct {
 	podtemplate.Pod
-	// Evidence has one observation for each of the pod's findings that asks for a higher limit.
+	// Evidence has one observation for each of a running pod's findings that asks for a higher limit.
 	Evidence []v1alpha1.Observation
 }
 
@@ -66,74 +64,44 @@ func (in Input) resizedLimit() float64 {
 	return lowestLimit(all)
 }
 
-// reportPods turns the evidence of the replicas into one report.
-func (in Input) reportPods() Report {
-	all := in.collectEvidence()
-	if in.wasFixedEarly() {
-		all = []v1alpha1.Observation{*in.Early}
-	}
-	if len(all) == 0 {
-		return Report{Observation: v1alpha1.Observation{Source: v1alpha1.ObservedByPods}}
-	}
-
-	o := MergePods(all)
-	o.ObservedAt = metav1.NewTime(in.Now)
-	o.Since = metav1.NewTime(cmp.Or(o.Since.Time, in.Now).UTC().Truncate(time.Second))
-
-	return Report{Observation: o, Firing: true}
-}
-
-// EarlyEvidence returns the evidence of the pods with the lowest limit, or nil. The plugin recommends a
-// limit even while those pods are starting or wait for Prometheus, and their findings are deleted with them.
-func (in Input) EarlyEvidence() *v1alpha1.Observation {
-	lowest := lowestLimit(in.runningLimits())
+// mergeRunningPods returns nil unless a running pod has evidence that counts for the workload.
+func (in Input) mergeRunningPods() *v1alpha1.Observation {
 	var all []v1alpha1.Observation
 	for _, r := range in.Replicas {
-		if r.LimitCores == lowest {
-			all = append(all, r.Evidence...)
-		}
+		all = append(all, r.Evidence...)
+	}
+
+	// Starting pods can begin a finding, but they replace no other measurement.
+	isStarting := func(o v1alpha1.Observation) bool { return o.Evidence.StartupOnly }
+	hasStarted := func(o v1alpha1.Observation) bool { return !isStarting(o) }
+	hasHistory := in.Previous != nil && (!in.Previous.Spec.Evidence.StartupOnly || LastChange(in.Previous) != nil)
+	if hasHistory || slices.ContainsFunc(all, hasStarted) {
+		all = slices.DeleteFunc(all, isStarting)
 	}
 
 	if len(all) == 0 {
 		return nil
 	}
-	return new(MergePods(all))
+	return new(mergePods(all))
 }
 
-// wasFixedEarly reports whether the limit was raised or removed before the workload had a finding.
-func (in Input) wasFixedEarly() bool {
-	running := in.runningLimits()
-	if in.Previous != nil || in.Early == nil || len(running) == 0 {
-		return false
+// worstOf returns the replica of the merged pods, or nil for nil.
+func (in Input) worstOf(pods *v1alpha1.Observation) *v1alpha1.Replica {
+	if pods == nil {
+		return nil
 	}
-	return state{Input: in, limit: new(lowestLimit(running))}.isFixed(*in.Early)
+
+	r := harm.ReplicaFromEvidence(pods.Evidence, pods.Impact)
+	takeNeed(&r, *pods)
+	r.Replicas = in.CountRunning()
+	r.MoreMayBeAffected = in.MayLackFindings && r.AffectedReplicas < r.Replicas
+
+	return &r
 }
 
-// collectEvidence returns the observations of single pods that count for the workload.
-func (in Input) collectEvidence() (all []v1alpha1.Observation) {
-	for _, r := range in.Replicas {
-		for _, o := range r.Evidence {
-			ranAtEarlierLimit := r.Ended && len(all) > 0 && !haveSameLimit(all[0], o)
-			onlyStartsSlowly := o.Evidence.StartupOnly && !harm.Matters(o.Impact)
-			if !ranAtEarlierLimit && !onlyStartsSlowly {
-				all = append(all, o)
-			}
-		}
-	}
-
-	// Harm to starting pods can begin a finding, but it replaces no other measurement.
-	isStarting := func(o v1alpha1.Observation) bool { return o.Evidence.StartupOnly }
-	hasStarted := func(o v1alpha1.Observation) bool { return o.Source == v1alpha1.ObservedByPods && !isStarting(o) }
-	if LastChange(in.Previous) != nil || slices.ContainsFunc(slices.Concat(all, Observations(in.Previous)), hasStarted) {
-		return slices.DeleteFunc(all, isStarting)
-	}
-
-	return all
-}
-
-// MergePods merges the observations of single pods. The result has the highest need and severity of any pod,
+// mergePods merges the observations of single pods. The result has the highest need and severity of any pod,
 // and the measurements of the pod that is worst off. The list must not be empty.
-func MergePods(all []v1alpha1.Observation) v1alpha1.Observation {
+func mergePods(all []v1alpha1.Observation) v1alpha1.Observation {
 	neediest := slices.MaxFunc(all, func(a, b v1alpha1.Observation) int { return cmp.Compare(neededCores(a), neededCores(b)) })
 
 	var replicas []v1alpha1.Replica
@@ -162,7 +130,7 @@ func MergePods(all []v1alpha1.Observation) v1alpha1.Observation {
 // evidenceOf returns the evidence about one pod, whose throttling and restarts are separate observations.
 func evidenceOf(pod v1alpha1.Replica, all []v1alpha1.Observation) (e v1alpha1.WorkloadEvidence) {
 	for _, o := range all {
-		isAboutPod := o.Evidence.WorstPod == pod.Pod && event.SameLimit(limitOf(o), pod.LimitCores)
+		isAboutPod := o.Evidence.WorstPod == pod.Pod && event.SameLimit(ptr.Deref(o.Evidence.CPULimitCores, 0), pod.LimitCores)
 		if isAboutPod && e.ThrottlePercentage == nil {
 			e = o.Evidence
 		}

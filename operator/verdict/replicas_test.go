@@ -57,10 +57,9 @@ func TestUnequalReplicas(t *testing.T) {
 		"only a starting pod":       {[]replicas{{starting}}, "latency +5.0s", "200m", "1"},
 		"a partial resize":          {[]replicas{{leader, standby}, {resizedLeader, standby}, {resizedLeader, standby}}, "none measured", "200m", "2"},
 	} {
-		in := verdict.Input{PodFindingsRead: true, Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
-		check := workload.Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Firing: true}
+		in := verdict.Input{Now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)}
 		for _, in.Replicas = range c.checks {
-			in.Previous, _ = workload.Next(in, workload.Template{CPULimitCores: new(0.2)}, check)
+			in.Previous, _ = workload.Next(web, in, workload.Template{CPULimitCores: new(0.2)})
 			in.Now = in.Now.Add(13 * time.Hour)
 		}
 

@@ -9,7 +9,6 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
-	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
@@ -56,27 +55,10 @@ func TestSilentThrottlingHasNotRecovered(t *testing.T) {
 	assert.Equal(t, v1alpha1.ReasonSilent, w.finding().Status.Reason())
 }
 
-func TestHarmFromASilentAlertHasNotEnded(t *testing.T) {
-	w := newWorld(t, "Deployment", 0)
-	w.delayRequests(0.9)
-	w.pass(11 * time.Minute)
-
-	found := w.finding()
-	require.Len(t, found.Status.Observations, 1)
-	alert := &found.Status.Observations[0]
-	alert.Source = v1alpha1.ObservedByAlert
-	reported := alert.ObservedAt.Time
-
-	require.True(t, w.retention().EndSilent(found, w.retention().SilentAt(found)))
-	require.Len(t, found.Status.Peaks, 1)
-	assert.True(t, found.Status.Peaks[0].Impact.SourceSilent)
-	assert.WithinDuration(t, reported, found.Status.Peaks[0].Impact.LastSeen.Time, 0)
-}
-
 func TestADelayIsPastOnlyIfItIsKnownToHaveEnded(t *testing.T) {
-	report := func(percent float64, requests *v1alpha1.Requests) verdict.Report {
+	report := func(percent float64, requests *v1alpha1.Requests) verdict.Replica {
 		e := v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), NeededCPULimitCores: new(needed), ThrottlePercentage: &percent, Requests: requests}
-		return verdict.Report{Firing: true, Observation: v1alpha1.Observation{Source: v1alpha1.ObservedByPods, Finding: v1alpha1.LimitTooLow, Evidence: e}}
+		return withEvidence(delayedReplica("web", 0.2, 0.001), func(o *v1alpha1.Observation) { o.Evidence = e })
 	}
 	slowest := func(seconds, throttled float64) *v1alpha1.Requests {
 		return &v1alpha1.Requests{PerSecond: 5, SlowestSeconds: &seconds, SlowestThrottledSeconds: &throttled}
@@ -88,7 +70,7 @@ func TestADelayIsPastOnlyIfItIsKnownToHaveEnded(t *testing.T) {
 	previous.Status.Peaks = []v1alpha1.Replica{harm.PeakEndedAt(v1alpha1.Replica{LimitCores: 0.2, ThrottlePercentage: new(60.0), Impact: found}, now.Add(-time.Minute))}
 
 	for name, c := range map[string]struct {
-		current verdict.Report
+		current verdict.Replica
 		want    string
 	}{
 		"the slowest requests are fast":           {report(55, slowest(0.02, 0.01)), "latency +500ms (past)"},
@@ -96,7 +78,7 @@ func TestADelayIsPastOnlyIfItIsKnownToHaveEnded(t *testing.T) {
 		"requests are no longer measured":         {report(55, nil), "latency +500ms (stale)"},
 		"the slowest requests wait for a backend": {report(55, slowest(3, 0.01)), "latency +500ms (stale)"},
 	} {
-		in := verdict.Input{Now: now, Previous: previous, Reports: []verdict.Report{c.current}, Replicas: verdict.ReplicasOf([]podtemplate.Pod{{LimitCores: 0.2}})}
+		in := verdict.Input{Now: now, Previous: previous, Replicas: []verdict.Replica{c.current}}
 		assert.Equal(t, c.want, harm.Cell(verdict.Decide(in).Impact), name)
 	}
 }

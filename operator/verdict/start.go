@@ -48,21 +48,13 @@ func (s state) isDelayAtStart(p v1alpha1.Replica) bool {
 	started := s.startOf(p.Pod)
 	age := harm.PeakTime(p).Sub(started)
 
-	lasts := warmUp
-	if p.Pod == "" { // A peak from Prometheus has only the end of its window.
-		lasts = harm.StartLasts
-	}
-	return harm.TypeOf(p.Impact) == v1alpha1.ImpactDelayedRequests && !started.IsZero() && age >= 0 && age < lasts
+	return harm.TypeOf(p.Impact) == v1alpha1.ImpactDelayedRequests && !started.IsZero() && age >= 0 && age < warmUp
 }
 
-// startOf returns when a pod's container started, or the zero time. Without a name, the oldest replica counts.
-func (s state) startOf(pod string) (oldest time.Time) {
-	for _, r := range s.Replicas {
-		matches := pod == "" || r.Name == pod
-		isOlder := oldest.IsZero() || r.Started.Before(oldest)
-		if matches && !r.Started.IsZero() && isOlder {
-			oldest = r.Started
-		}
+// startOf returns when a pod's container started, or the zero time.
+func (s state) startOf(pod string) time.Time {
+	if i := slices.IndexFunc(s.Replicas, func(r Replica) bool { return r.Name == pod }); i >= 0 {
+		return s.Replicas[i].Started
 	}
-	return oldest
+	return time.Time{}
 }

@@ -8,7 +8,6 @@ import (
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
-	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
@@ -36,30 +35,24 @@ func TestNewerEvidenceReplacesADelayFromTheStart(t *testing.T) {
 		current v1alpha1.WorkloadEvidence
 		want    string
 	}{
-		"a delay below the threshold":       {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1)}, mild, noHarm},
-		"throttling without a delay":        {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1)}, unmeasured, noHarm},
-		"a peak from Prometheus has no pod": {[]v1alpha1.Replica{delayed("", 6, 0.1)}, mild, noHarm},
-		"a later and smaller peak":          {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1), delayed("dns-0", 14, 0.04)}, idle, "latency +40ms or more (past)"},
-		"no load since the start":           {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1)}, idle, "latency +100ms or more (past)"},
-		"a surge soon after the start":      {[]v1alpha1.Replica{delayed("dns-0", 3, 0.1)}, mild, "latency +100ms or more (past)"},
-		"a peak after the start":            {[]v1alpha1.Replica{delayed("dns-0", 12, 0.1)}, mild, "latency +100ms or more (past)"},
-		"a peak before a restart":           {[]v1alpha1.Replica{delayed("dns-0", -3, 0.1)}, mild, "latency +100ms or more (past)"},
-		"a peak of an unknown pod":          {[]v1alpha1.Replica{delayed("dns-1", 3, 0.1)}, mild, "latency +100ms or more (past)"},
+		"a delay below the threshold":  {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1)}, mild, noHarm},
+		"throttling without a delay":   {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1)}, unmeasured, noHarm},
+		"a later and smaller peak":     {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1), delayed("dns-0", 14, 0.04)}, idle, "latency +40ms or more (past)"},
+		"no load since the start":      {[]v1alpha1.Replica{delayed("dns-0", 1, 0.1)}, idle, "latency +100ms or more (past)"},
+		"a surge soon after the start": {[]v1alpha1.Replica{delayed("dns-0", 3, 0.1)}, mild, "latency +100ms or more (past)"},
+		"a peak after the start":       {[]v1alpha1.Replica{delayed("dns-0", 12, 0.1)}, mild, "latency +100ms or more (past)"},
+		"a peak before a restart":      {[]v1alpha1.Replica{delayed("dns-0", -3, 0.1)}, mild, "latency +100ms or more (past)"},
+		"a peak of an unknown pod":     {[]v1alpha1.Replica{delayed("dns-1", 3, 0.1)}, mild, "latency +100ms or more (past)"},
 	} {
 		previous := &v1alpha1.WorkloadWhisper{}
 		previous.Status.Peaks = c.peaks
 		c.current.CPULimitCores = new(0.01)
 		c.current.NeededCPULimitCores = new(0.04)
 
-		v := verdict.Decide(verdict.Input{
-			Now:      started.Add(20 * time.Minute),
-			Previous: previous,
-			Replicas: verdict.ReplicasOf([]podtemplate.Pod{{Name: "dns-0", LimitCores: 0.01, Started: started}}),
-			Reports: []verdict.Report{{
-				Firing:      true,
-				Observation: v1alpha1.Observation{Source: v1alpha1.ObservedByPods, Finding: v1alpha1.LimitTooLow, Evidence: c.current},
-			}},
-		})
+		dns := withEvidence(delayedReplica("dns-0", 0.01, 0.001), func(o *v1alpha1.Observation) { o.Evidence = c.current })
+		dns.Started = started
+
+		v := verdict.Decide(verdict.Input{Now: started.Add(20 * time.Minute), Previous: previous, Replicas: []verdict.Replica{dns}})
 
 		assert.Equal(t, c.want, harm.Cell(v.Impact), name)
 	}

@@ -82,7 +82,11 @@ func newWorld(t *testing.T, kind string, interval time.Duration) *world {
 	w := &world{T: t, kind: kind, interval: interval, now: time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC), template: 0.2}
 	scheme := runtime.NewScheme()
 	require.NoError(t, errors.Join(corev1.AddToScheme(scheme), appsv1.AddToScheme(scheme), batchv1.AddToScheme(scheme), autoscalingv2.AddToScheme(scheme), v1alpha1.AddToScheme(scheme)))
-	w.api = fake.NewClientBuilder().WithScheme(scheme).
+	builder := fake.NewClientBuilder().WithScheme(scheme)
+	for name, valuesOf := range store.Indexes() {
+		builder.WithIndex(&v1alpha1.KernelWhisper{}, name, valuesOf)
+	}
+	w.api = builder.
 		WithTypeConverters(managedfields.NewDeducedTypeConverter()).
 		WithObjects(&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}).
 		WithIndex(&corev1.Namespace{}, "metadata.name", func(o client.Object) []string { return []string{o.GetName()} }).
@@ -127,15 +131,11 @@ func applyStatus(ctx context.Context, c client.Client, _ string, config runtime.
 	return c.Status().Update(ctx, u)
 }
 
-func (w *world) retention() finding.Retention {
-	return finding.Retention{Polled: w.interval > 0, AlertSilence: 135 * time.Minute}
-}
-
 // startOperator replaces everything that the operator has in memory.
 func (w *world) startOperator() {
 	now := func() time.Time { return w.now }
 	log := slog.New(slog.DiscardHandler)
-	w.store = store.NewKubernetes(w.Context(), w.api, store.Options{Now: now, Polled: w.interval > 0, AlertSilence: w.retention().AlertSilence})
+	w.store = store.NewKubernetes(w.Context(), w.api, store.Options{Now: now})
 	w.store.UseCache(w.api)
 	w.sink = &controller.BatchFilter{Next: w.store, API: w.api, Logger: log, Now: now}
 	w.store.UseBudgets(w.sink.BudgetOf)
@@ -143,10 +143,14 @@ func (w *world) startOperator() {
 	queries, err := prometheus.NewClient(w.url, "")
 	require.NoError(w, err)
 	w.poller = prometheus.New(prometheus.Options{
-		Client: queries, Window: time.Hour, Store: w.store, Registerer: registry.NewRegistry(), Logger: log, Now: now,
+		Client: queries, Registerer: registry.NewRegistry(), Logger: log, Now: now,
 		Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return w.findings().Workloads, nil },
 		Alerts:    func(context.Context, []prometheus.Alert) error { return nil },
 	})
+	if w.interval > 0 {
+		w.store.UseWeeks(w.poller.Week)
+	}
+
 	w.nextPoll = w.now
 	w.nextCheck = w.now
 }
@@ -226,19 +230,17 @@ func (w *world) isThrottled() bool { return w.booting || (!w.calm && w.limit > 0
 // pass runs the exporter, the poller and the controller.
 func (w *world) pass(d time.Duration) {
 	for end := w.now.Add(d); w.now.Before(end); w.now = w.now.Add(time.Minute) {
-		before := w.finding()
 		w.export()
 		if w.isThrottled() && !w.booting {
 			w.costlyLimit = max(w.costlyLimit, w.limit)
 		}
 		if w.interval > 0 && !w.now.Before(w.nextPoll) {
-			w.poller.Poll(w.Context())
+			w.poller.Poll(w.Context(), func(finding.Container) { w.nextCheck = w.now })
 			w.nextPoll = w.now.Add(w.interval)
 		}
 
-		created := before == nil && w.finding() != nil
-		if created || !w.now.Before(w.nextCheck) {
-			next, err := w.store.ReconcileWorkload(w.Context(), finding.Container{Workload: owner.NewRef("shop", w.kind, "web"), Name: "app"}, w.retention())
+		if !w.now.Before(w.nextCheck) {
+			next, err := w.store.ReconcileWorkload(w.Context(), finding.Container{Workload: owner.NewRef("shop", w.kind, "web"), Name: "app"})
 			require.NoError(w, err)
 			w.nextCheck = w.now.Add(cmp.Or(next, math.MaxInt64))
 		}
@@ -283,10 +285,7 @@ func (w *world) answerQuery(out http.ResponseWriter, r *http.Request) {
 
 // valueOf returns ended runs of every kind.
 func (w *world) valueOf(query string) (value float64, found bool) {
-	isSum := strings.HasPrefix(query, "sum by")
 	switch {
-	case strings.Contains(query, "> min_over_time("): // the replicas that were resized within the window
-		return 0, false
 	case strings.HasPrefix(query, "count by"):
 		return 1, w.pod != nil
 	case strings.Contains(query, "run_timestamp_seconds:ended"):
@@ -299,14 +298,6 @@ func (w *world) valueOf(query string) (value float64, found bool) {
 		return w.costlyLimit, true
 	case strings.Contains(query, "_untold_periods_total"):
 		return 0, false
-	case strings.HasPrefix(query, "time()"):
-		return 3600, true
-	case isSum && strings.Contains(query, "cpu_periods_total"):
-		return 1000, true
-	case isSum && strings.Contains(query, "cpu_throttled_periods_total") && w.booted:
-		return 150, true
-	case isSum && strings.Contains(query, "cpu_throttled_periods_total"):
-		return 700, w.isThrottled()
 	}
 	return 0, false
 }

@@ -226,7 +226,7 @@ func buildBars(s *summary.Summary) []bar {
 
 // Title returns the heading with the recommended limit.
 func (l *limit) Title() string {
-	if l.Finding == "" {
+	if l.Finding == "" && !l.OffersFinalLimit() {
 		return "Resolved: throttling by the " + l.LimitName()
 	}
 	return summary.Marked(l.Unverified, l.LimitHeadline())

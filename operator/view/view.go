@@ -17,6 +17,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/internal/identity"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // Limits of a page's size.
@@ -195,7 +196,7 @@ func (v *view) filterFindings(w *summary.Workload) *summary.Workload {
 func (v *view) hasNewResult(w *v1alpha1.WorkloadWhisper) bool {
 	last := verdict.LastChange(w)
 	hasResult := last != nil && last.After != (v1alpha1.Performance{})
-	return hasResult && v.now.Sub(last.ObservedAt.Time) < time.Hour
+	return hasResult && (v.now.Sub(last.ObservedAt.Time) < time.Hour || workload.OffersFinalLimit(w))
 }
 
 // matchesSearch reports whether every search word occurs in the workload's row, or in the names, signal types or

@@ -27,8 +27,8 @@ type inCluster struct {
 
 var argoCD = owner.Manager{Tool: owner.Other, Kind: "Argo CD"}
 
-// merge returns the finding that a report causes in the cluster.
-func (c inCluster) merge(r Report) *v1alpha1.WorkloadWhisper {
+// advise returns the finding that a problem causes in the cluster.
+func (c inCluster) advise(r problem) *v1alpha1.WorkloadWhisper {
 	w := Template{}.resolveWorkload(v1alpha1.WorkloadWhisperSpec{WorkloadKind: r.Kind, ContainerName: r.Container, Evidence: r.Evidence})
 	w.Lacks = c.lacksContainer
 	w.Manager = c.manager
@@ -54,9 +54,8 @@ func (c inCluster) merge(r Report) *v1alpha1.WorkloadWhisper {
 
 	template := TemplateOf(w)
 	template.MemoryFloorBytes = c.memoryFloorBytes
-	merged, _ := Merge(nil, template, r, noon())
 
-	return merged
+	return advise(r, template)
 }
 
 func (c inCluster) shapePod(spec *corev1.PodSpec) {

@@ -84,16 +84,9 @@ func SourceSentence(r v1alpha1.Recommendation) string {
 
 // addCPULimit adds the recommendation of the CPU limit, and the patch. If there is an obstacle, it sets
 // x.blocked, so that the later recommendations get no command either.
-func (x *recommender) addCPULimit(d limit.Decision, o offer, warning string) {
+func (x *recommender) addCPULimit(r v1alpha1.Recommendation, o offer, warning string) {
 	st := &x.whisper.Status
 	m := x.findManager(o.Change)
-	r := explainLimit(x.whisper.Spec, d)
-	if e := x.evidence; e.ThrottlePercentage != nil {
-		if after := predictThrottling(e, d.Cores()); after != nil {
-			r.Predicted = &v1alpha1.PredictedRatio{BeforeRatio: *e.ThrottlePercentage / 100, AfterRatio: *after / 100}
-		}
-	}
-
 	if m.Tool != "" {
 		st.ManagedBy = &v1alpha1.Manager{Tool: string(m.Tool), Kind: m.Kind, Namespace: m.Namespace, Name: m.Name}
 		x.cluster.Manager = m // The changes that go with the limit belong in the same source.

@@ -37,9 +37,7 @@ type recommender struct {
 	referral string
 }
 
-// recommend stores the recommendation for the measured CPU limit in the status, together with the
-// patch and the recommendations for requests and memory.
-func recommend(w *v1alpha1.WorkloadWhisper, t Template, measured limit.Decision) {
+func newRecommender(w *v1alpha1.WorkloadWhisper, t Template) *recommender {
 	cluster := t.resolveWorkload(w.Spec)
 	id := change.Workload{
 		Kind:      owner.CanonicalKind(w.Spec.WorkloadKind),
@@ -48,13 +46,19 @@ func recommend(w *v1alpha1.WorkloadWhisper, t Template, measured limit.Decision)
 		Custom:    cluster.Custom,
 	}
 
-	x := &recommender{
+	return &recommender{
 		site:     site{id, cluster},
 		whisper:  w,
 		evidence: w.Spec.Evidence,
 		template: t,
 		planner:  change.NewPlanner(*cluster.Target),
 	}
+}
+
+// recommend stores the recommendation for the measured CPU limit in the status, together with the
+// patch and the recommendations for requests and memory.
+func recommend(w *v1alpha1.WorkloadWhisper, t Template, measured limit.Decision) {
+	x := newRecommender(w, t)
 
 	w.Status.Recommendations = nil
 	w.Status.ManagedBy = nil
@@ -165,7 +169,13 @@ func (x *recommender) recommendCPULimit(d limit.Decision) (change.Plan, bool) {
 		warning = x.runtimeWarning(running, plan.Value)
 	}
 	d.Millicores = plan.Value
-	x.addCPULimit(d, o, warning)
+	r := explainLimit(x.whisper.Spec, d)
+	if e.ThrottlePercentage != nil {
+		if after := predictThrottling(e, d.Cores()); after != nil {
+			r.Predicted = &v1alpha1.PredictedRatio{BeforeRatio: *e.ThrottlePercentage / 100, AfterRatio: *after / 100}
+		}
+	}
+	x.addCPULimit(r, o, warning)
 
 	return plan, true
 }
@@ -261,9 +271,13 @@ func (x *recommender) verticallyScaled(name corev1.ResourceName) bool {
 	return slices.ContainsFunc(x.cluster.Vertical, func(v podtemplate.VerticalAutoscaler) bool { return v.Resource == name })
 }
 
-// Recheck returns the status of an active finding, with commands that are planned again for the workload as it is now.
+// Recheck returns the status of a finding with advice, with commands that are planned again for the workload as it is now.
 func Recheck(stored *v1alpha1.WorkloadWhisper, t Template) v1alpha1.WorkloadWhisperStatus {
 	w := stored.DeepCopy()
+	if OffersFinalLimit(w) {
+		adviseAfterChange(w, t)
+		return w.Status
+	}
 
 	// Only the operator knows the memory floor, so its recommended values take the place of that floor.
 	for _, r := range stored.Status.Recommendations {

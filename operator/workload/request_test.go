@@ -39,7 +39,7 @@ func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			report := low(t)
-			w := c.cluster.merge(report)
+			w := c.cluster.advise(report)
 			r := w.Status.Recommendations[0]
 			second := ptr.Deref(r.StayGuaranteed, v1alpha1.StayGuaranteed{})
 
@@ -49,7 +49,7 @@ func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
 			assert.Equal(t, c.cluster.maxRatio == 1, strings.Contains(r.Warnings, room), r.Warnings)
 
 			report.Unverified = true
-			w = c.cluster.merge(report)
+			w = c.cluster.advise(report)
 			r = w.Status.Recommendations[0]
 			assert.Empty(t, r.Command+r.SourceCommand+ptr.Deref(r.StayGuaranteed, v1alpha1.StayGuaranteed{}).Command)
 		})
@@ -57,7 +57,7 @@ func TestTheCommandsOfAGuaranteedPod(t *testing.T) {
 }
 
 func TestARatioCapsTheLimitInsteadOfRaisingTheRequest(t *testing.T) {
-	w := inCluster{maxRatio: 4}.merge(low(t))
+	w := inCluster{maxRatio: 4}.advise(low(t))
 
 	all := w.Status.Recommendations
 	require.Len(t, all, 2)

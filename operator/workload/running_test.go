@@ -13,17 +13,17 @@ func TestALongStartGetsTheRunningLimitAsAnAlternative(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		cluster  inCluster
-		change   func(*Report)
+		change   func(*problem)
 		commands []string
 	}{
 		"a large JVM":         {commands: []string{set}},
 		"a Guaranteed pod":    {cluster: inCluster{isGuaranteed: true}, commands: []string{set}},
 		"a workload from Git": {cluster: inCluster{manager: argoCD}, commands: []string{""}},
 		"the autoscaler would need another target": {cluster: inCluster{isGuaranteed: true, maxRatio: 1, targetPercent: 80}},
-		"the start needs little more":              {change: func(r *Report) { r.Evidence.RunningCPULimitCores = new(0.9) }},
-		"the current limit is enough to run":       {change: func(r *Report) { r.Evidence.RunningCPULimitCores = new(0.4) }},
-		"the start caused a restart":               {change: func(r *Report) { r.Evidence.Restarts = new(int64(1)) }},
-		"batch work":                               {change: func(r *Report) { r.Kind = "CronJob" }},
+		"the start needs little more":              {change: func(r *problem) { r.Evidence.RunningCPULimitCores = new(0.9) }},
+		"the current limit is enough to run":       {change: func(r *problem) { r.Evidence.RunningCPULimitCores = new(0.4) }},
+		"the start caused a restart":               {change: func(r *problem) { r.Evidence.Restarts = new(int64(1)) }},
+		"batch work":                               {change: func(r *problem) { r.Kind = "CronJob" }},
 	} {
 		report := low(t)
 		report.Evidence.StartupCPULimitCores = new(1.2)
@@ -32,7 +32,7 @@ func TestALongStartGetsTheRunningLimitAsAnAlternative(t *testing.T) {
 			c.change(&report)
 		}
 
-		w := c.cluster.merge(report)
+		w := c.cluster.advise(report)
 
 		var commands []string
 		for _, r := range w.Status.Recommendations {

@@ -14,7 +14,7 @@ import (
 // The tests in package store also cover how these objects are read.
 func TestAdviceThatCanBeFollowed(t *testing.T) {
 	const set = "kubectl set resources deployment/web -n shop -c app --limits=cpu="
-	plain := inCluster{}.merge(low(t))
+	plain := inCluster{}.advise(low(t))
 	for name, c := range map[string]struct {
 		cluster        inCluster
 		value, command string
@@ -36,7 +36,7 @@ func TestAdviceThatCanBeFollowed(t *testing.T) {
 		"a LimitRange for the ratio to requests": {inCluster{maxRatio: 4}, "1000m", set + "1000m", "A LimitRange allows 1000m instead of 1200m. " + change.ReservesNothing, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := c.cluster.merge(low(t))
+			w := c.cluster.advise(low(t))
 			r := w.Status.Recommendations[0]
 			assert.Equal(t, []any{c.value, c.command, c.patch}, []any{r.SuggestedValue, r.Command, w.Status.Patch != ""})
 			assert.Contains(t, r.Reason+"$", cmp.Or(c.reason, plain.Status.Recommendations[0].Reason)+"$")
@@ -49,11 +49,11 @@ func TestAdviceThatCanBeFollowed(t *testing.T) {
 	}
 	r := low(t)
 	r.Kind = "Rollout"
-	w, _ := Merge(nil, Template{}, r, noon())
+	w := advise(r, Template{})
 	assert.Contains(t, w.Status.Recommendations[0].Reason, "kubectl can't set the resources of Rollout web. Make the change in its manifest")
 	r = low(t)
 	r.Container = "istio-proxy"
-	w = inCluster{lacksContainer: true}.merge(r)
+	w = inCluster{lacksContainer: true}.advise(r)
 	assert.Contains(t, w.Status.Recommendations[0].Reason, "annotation sidecar.istio.io/proxyCPULimit")
 }
 
@@ -62,7 +62,7 @@ func TestEffectPromisesNoRollingUpdate(t *testing.T) {
 	for kind, want := range map[string]string{"Deployment": "according to the workload's update strategy", "ReplicaSet": "only new pods", "CronJob": "next Job"} {
 		r := low(t)
 		r.Kind = kind
-		w, _ := Merge(nil, Template{}, r, noon())
+		w := advise(r, Template{})
 		stored := w.Status.Recommendations[0]
 		assert.Contains(t, Effect(stored), want)
 		stored.Command = ""
@@ -75,7 +75,7 @@ func TestAnUnknownLimitMakesNoPodBestEffort(t *testing.T) {
 	report.Evidence.CPULimitCores = nil
 	report.Evidence.CPURequestCores = nil
 
-	w, _ := Merge(nil, Template{}, report, noon())
+	w := advise(report, Template{})
 
 	r := w.Status.Recommendations[0]
 	assert.NotContains(t, r.Reason, "BestEffort")

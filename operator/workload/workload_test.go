@@ -10,17 +10,38 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
 func noon() time.Time { return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC) }
 
-// about returns a report about the container app of the Deployment shop/web.
-func about(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) Report {
-	return Report{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Finding: finding, Firing: true, Started: noon(), Evidence: e}
+// problem is the evidence about a container.
+type problem struct {
+	ID
+	Finding    v1alpha1.Finding
+	Evidence   v1alpha1.WorkloadEvidence
+	Unverified bool
 }
 
-// low returns a report about a Deployment with a limit of 500m that needs 1.2 cores.
-func low(t *testing.T) Report {
+// about returns a problem of the container app of the Deployment shop/web.
+func about(finding v1alpha1.Finding, e v1alpha1.WorkloadEvidence) problem {
+	return problem{ID: ID{Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app"}, Finding: finding, Evidence: e}
+}
+
+func advise(p problem, t Template) *v1alpha1.WorkloadWhisper {
+	return Advise(p.ID, v1alpha1.Observation{Source: v1alpha1.ObservedByPrometheus, Finding: p.Finding, Evidence: p.Evidence, Unverified: p.Unverified}, t, noon())
+}
+
+// poll returns the next version of a finding if only Prometheus knows the container, and a limit of 650m was too low.
+func poll(w *v1alpha1.WorkloadWhisper, t Template, p problem, after time.Duration, effect *verdict.Effect) (*v1alpha1.WorkloadWhisper, *v1alpha1.WorkloadChange) {
+	now := noon().Add(after)
+	week := &verdict.Week{ReadAt: now, Evidence: p.Evidence, CostlyCores: 0.65}
+
+	return Next(p.ID, verdict.Input{Previous: w, Polled: true, Week: week, Effect: effect, Now: now}, t)
+}
+
+// low returns the problem of a Deployment with a limit of 500m that needs 1.2 cores.
+func low(t *testing.T) problem {
 	t.Helper()
 	return about(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{
 		ThrottlePercentage: new(19.2), BudgetPercentage: new(1.0), PeriodSeconds: new(3600.0), CPULimitCores: new(0.5),
@@ -34,10 +55,10 @@ func low(t *testing.T) Report {
 func TestInvalidNamesAreRejected(t *testing.T) {
 	require.NoError(t, low(t).Validate())
 
-	for says, change := range map[string]func(*Report){
-		"labels.workload:":      func(r *Report) { r.Name = "web; touch x" },
-		"labels.workload_kind:": func(r *Report) { r.Kind = "" },
-		"labels.container:":     func(r *Report) { r.Container = "a.b" },
+	for says, change := range map[string]func(*problem){
+		"labels.workload:":      func(r *problem) { r.Name = "web; touch x" },
+		"labels.workload_kind:": func(r *problem) { r.Kind = "" },
+		"labels.container:":     func(r *problem) { r.Container = "a.b" },
 	} {
 		r := low(t)
 		change(&r)
@@ -49,17 +70,17 @@ func TestInvalidNamesAreRejected(t *testing.T) {
 func TestAMissingThrottleRatioStaysUnknown(t *testing.T) {
 	r := about(v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), NeededCPULimitCores: new(1.1)})
 
-	w, _ := Merge(nil, Template{}, r, noon())
+	w := advise(r, Template{})
 	assert.Nil(t, w.Spec.Evidence.ThrottlePercentage)
 	assert.NotRegexp(t, "0%", w.Spec.Insights)
 	assert.Equal(t, "1100m", w.Status.Columns.SetTo)
 }
 
 func TestALimitThatIsTooLow(t *testing.T) {
-	w := inCluster{targetPercent: 80}.merge(low(t))
+	w := inCluster{targetPercent: 80}.advise(low(t))
 	assert.Equal(t, "deployment.web.app", w.Name)
 	assert.Equal(t, v1alpha1.Active, w.Status.Phase)
-	assert.Equal(t, []string{"Throttled in 19.2% of periods of 10 replicas in the last hour at a CPU limit of 500m; the worst replica, web-7d4b9c-x2x4q, was throttled in 61.0%"}, w.Spec.Insights)
+	assert.Equal(t, []string{"Throttled in 19.2% of periods in the last hour at a CPU limit of 500m"}, w.Spec.Insights)
 	require.Len(t, w.Status.Recommendations, 3)
 	r := w.Status.Recommendations[0]
 	assert.Equal(t, "1200m", r.SuggestedValue)
@@ -86,25 +107,25 @@ spec:
 
 func TestRequestsOfATemplate(t *testing.T) {
 	for name, c := range map[string]struct {
-		change          func(*Report, *inCluster)
+		change          func(*problem, *inCluster)
 		command, inFile string
 	}{
-		"Guaranteed":      {func(_ *Report, t *inCluster) { t.isGuaranteed = true }, "deployment/web -n shop -c app --limits=cpu=1200m", "becomes Burstable"},
-		"a sidecar":       {func(_ *Report, t *inCluster) { t.isSidecar = true }, "-c app --limits=cpu=1200m", "      initContainers:\n      - name: app"},
-		"a request above": {func(r *Report, _ *inCluster) { *r.Evidence.CPURequestCores = 3 }, "--limits=cpu=1200m --requests=cpu=1200m", "requests:\n            cpu: 1200m"},
-		"a CronJob":       {func(r *Report, _ *inCluster) { r.Kind = "CronJob" }, "cronjob/web", "spec:\n  jobTemplate:\n    spec:\n      template:\n        spec:\n          containers"},
+		"Guaranteed":      {func(_ *problem, t *inCluster) { t.isGuaranteed = true }, "deployment/web -n shop -c app --limits=cpu=1200m", "becomes Burstable"},
+		"a sidecar":       {func(_ *problem, t *inCluster) { t.isSidecar = true }, "-c app --limits=cpu=1200m", "      initContainers:\n      - name: app"},
+		"a request above": {func(r *problem, _ *inCluster) { *r.Evidence.CPURequestCores = 3 }, "--limits=cpu=1200m --requests=cpu=1200m", "requests:\n            cpu: 1200m"},
+		"a CronJob":       {func(r *problem, _ *inCluster) { r.Kind = "CronJob" }, "cronjob/web", "spec:\n  jobTemplate:\n    spec:\n      template:\n        spec:\n          containers"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r, cluster := low(t), inCluster{}
 			c.change(&r, &cluster)
-			w := cluster.merge(r)
+			w := cluster.advise(r)
 			assert.Contains(t, w.Status.Recommendations[0].Command, c.command)
 			assert.Contains(t, w.Status.Patch, c.inFile)
 		})
 	}
 	r := low(t)
 	r.Kind = "Job"
-	w, _ := Merge(nil, Template{}, r, noon())
+	w := advise(r, Template{})
 	assert.Empty(t, w.Status.Recommendations[0].Command+w.Status.Patch, "a Job's template can't change")
 }
 
@@ -135,7 +156,7 @@ func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 				e.MemoryRequestBytes = new(c.request * mib)
 			}
 			e.NeededMemoryLimitBytes, e.NeededMemoryRequestBytes = new(1.2*c.held*mib), new(c.held*mib)
-			w := c.cluster.merge(r)
+			w := c.cluster.advise(r)
 			assert.NotContains(t, w.Status.Recommendations[0].Command+w.Status.Patch, "memory")
 			commands := map[string]string{}
 			for _, r := range w.Status.Recommendations {
@@ -148,27 +169,32 @@ func TestTheCPULimitLeavesMemoryAlone(t *testing.T) {
 }
 
 func TestARolloutIsChecked(t *testing.T) {
-	w, _ := Merge(nil, Template{}, low(t), noon())
-	resolved := low(t)
-	resolved.Firing = false
-	w, _ = Merge(w, Template{}, resolved, noon().Add(time.Hour))
-	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
-	changed := func(limit, throttled float64) Report {
-		return about("", v1alpha1.WorkloadEvidence{CPULimitCores: &limit, ThrottlePercentage: &throttled})
+	at := func(cores float64) problem {
+		p := low(t)
+		p.Evidence.CPULimitCores = &cores
+		return p
 	}
-	w, first := Merge(w, Template{}, changed(1.2, 1.8), noon().Add(time.Hour))
-	require.NotNil(t, first)
+	measured := func(percent float64) *verdict.Effect {
+		return &verdict.Effect{Replica: v1alpha1.Replica{LimitCores: 1.2, ThrottlePercentage: &percent}, Seconds: 600}
+	}
+
+	w, _ := poll(nil, Template{}, low(t), 0, nil)
+	w, _ = poll(w, Template{}, at(1.2), time.Hour, nil)
 	require.Len(t, w.Status.Changes, 1)
-	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase, "it is no finding")
+	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
+
+	w, first := poll(w, Template{}, at(1.2), 2*time.Hour, measured(1.8))
+	require.NotNil(t, first)
 	assert.Equal(t, "the CPU limit went from 500m to 1200m; 61.0% of periods were throttled before; the prediction for the new limit was 1.0%; 1.8% of periods are throttled now", Summary(w.Status.Changes[0]))
-	w, again := Merge(w, Template{}, changed(1.2, 0.9), noon().Add(2*time.Hour))
+
+	w, again := poll(w, Template{}, at(1.2), 3*time.Hour, measured(0.9))
 	assert.Nil(t, again, "it counts once")
-	assert.Equal(t, 0.9, *w.Status.Changes[0].MeasuredPercentage)
-	w, _ = Merge(w, Template{}, changed(0.65, 11), noon().Add(3*time.Hour))
+
+	w, _ = poll(w, Template{}, at(0.65), 4*time.Hour, nil)
 	require.Len(t, w.Status.Changes, 2)
 	assert.Nil(t, w.Status.Changes[1].PredictedPercentage, "the limit is below the need")
 
-	none, _ := Merge(nil, Template{}, changed(1, 0), noon())
+	none, _ := poll(nil, Template{}, at(1.2), 0, nil)
 	assert.Nil(t, none, "nothing was predicted")
 }
 
@@ -176,7 +202,7 @@ func TestUnknownDemand(t *testing.T) {
 	r := about(v1alpha1.LimitUntold, v1alpha1.WorkloadEvidence{
 		ThrottlePercentage: new(97.0), CPULimitCores: new(0.2), NextCPULimitCores: new(0.4), RecommendedIsStep: true,
 	})
-	w, _ := Merge(nil, Template{}, r, noon())
+	w := advise(r, Template{})
 	assert.Equal(t, v1alpha1.Severity("info"), w.Spec.Severity)
 	assert.Equal(t, "raise_and_remeasure", w.Status.Recommendations[0].Action)
 	assert.Equal(t, "400m", w.Status.Recommendations[0].SuggestedValue)
@@ -204,28 +230,29 @@ func TestPredictionsNeedEvidence(t *testing.T) {
 
 // An admission webhook sets the limit of each run to 500m, although the template has 1200m.
 func TestOverriddenTemplateLimitIsIgnored(t *testing.T) {
-	template, now := Template{CPULimitCores: new(1.2)}, noon()
+	template := Template{CPULimitCores: new(1.2)}
 	idle := low(t)
-	idle.Evidence.LastRunAt = &metav1.Time{Time: now}
-	w, _ := Merge(nil, template, idle, now)
-	assert.Equal(t, new(1.2), Limit(w))
+	idle.Evidence.LastRunAt = &metav1.Time{Time: noon()}
 
-	running := low(t)
-	running.Finding, running.Interim = "", true
-	w, _ = Merge(w, template, running, now.Add(time.Hour))
-	idle.Evidence.LastRunAt = &metav1.Time{Time: now.Add(2 * time.Hour)}
-	w, _ = Merge(w, template, idle, now.Add(2*time.Hour))
-	assert.Equal(t, new(0.5), Limit(w))
+	w, _ := poll(nil, template, low(t), 0, nil)
+	w, _ = poll(w, template, idle, time.Hour, nil)
+	assert.Equal(t, new(1.2), w.Status.LimitCores, "the next run may have the template's limit")
+
+	measured := &verdict.Effect{Replica: v1alpha1.Replica{LimitCores: 0.5, ThrottlePercentage: new(19.2)}, Seconds: 600}
+	w, _ = poll(w, template, low(t), 2*time.Hour, nil)
+	w, _ = poll(w, template, low(t), 3*time.Hour, measured)
+	w, _ = poll(w, template, idle, 4*time.Hour, nil)
+	assert.Equal(t, new(0.5), w.Status.LimitCores)
 	assert.Len(t, w.Status.Changes, 2)
 }
 
 func TestNames(t *testing.T) {
-	long := Report{Kind: "Deployment", Name: strings.Repeat("a", 250), Container: "app"}
+	long := ID{Kind: "Deployment", Name: strings.Repeat("a", 250), Container: "app"}
 	assert.Len(t, long.ObjectName(), maxName)
 	other := long
 	other.Container = "web"
 	assert.NotEqual(t, long.ObjectName(), other.ObjectName())
-	assert.Equal(t, "pod-level.deployment.web.app", Report{Kind: "Deployment", Name: "web.app"}.ObjectName(), "it differs from container app of web")
+	assert.Equal(t, "pod-level.deployment.web.app", ID{Kind: "Deployment", Name: "web.app"}.ObjectName(), "it differs from container app of web")
 }
 
 // At a limit of one core, a single busy thread is throttled briefly. Such throttling does not call

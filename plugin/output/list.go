@@ -25,14 +25,6 @@ type List struct {
 	Workloads []*source.Workload
 	// Where is " in namespace NAME", or "" for all namespaces.
 	Where string
-	// Complete reports that the list includes the workloads without a finding.
-	Complete bool
-	// CoversLightThrottling reports that every throttled workload can get a finding.
-	CoversLightThrottling bool
-	// KubeletsDenied reports that the user may not use --from kubelets.
-	KubeletsDenied bool
-	// KubeletsUnchecked reports that it is unknown whether the user may use that flag.
-	KubeletsUnchecked bool
 	// Cost adds the columns about unused CPU requests.
 	Cost bool
 	// Coverage is the line about what the findings leave out, or "".
@@ -44,9 +36,7 @@ func (p Printer) List(l List) error {
 	if p.Structured() {
 		return p.Data(l.Workloads)
 	}
-	rows := slices.DeleteFunc(slices.Clone(l.Workloads), func(w *source.Workload) bool {
-		return w.Main() == nil && !l.Complete
-	})
+	rows := slices.DeleteFunc(slices.Clone(l.Workloads), func(w *source.Workload) bool { return w.Main() == nil && !w.OffersFinalLimit() })
 	table := p.formatTable(p.listColumns(rows, l), rows)
 	if p.Format == Markdown {
 		return p.print(table, p.paragraph(l.Coverage))
@@ -118,17 +108,6 @@ func (p Printer) conclusion(l List) string {
 	text := p.paragraph(describeCounts(slowed, other, prefixUnlessEmpty(" with ", l.Selector)+l.Where)+describeHarmed(l.Workloads), l.Coverage)
 	if first != nil {
 		text += "For the reason and the fix, run: " + p.Selection.Command("show", first) + "\n"
-	}
-
-	if !l.Complete && !l.CoversLightThrottling {
-		omitted := "This list may omit workloads that have no measured harm and are throttled in less than half of their CPU periods."
-		switch {
-		case l.KubeletsUnchecked:
-			omitted += " An administrator can measure all workloads with `--from kubelets`."
-		case !l.KubeletsDenied:
-			omitted += " To measure all workloads, add `--from kubelets`."
-		}
-		text += p.paragraph(omitted)
 	}
 
 	return text

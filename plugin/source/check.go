@@ -36,7 +36,7 @@ func (r LiveReader) checkCommands(ctx context.Context, w *Workload, cluster podt
 	case w.Finding == summary.PodsThrottled:
 		w.Recommendations = slices.Clone(w.Recommendations)
 		r.checkPodsLimit(ctx, w)
-	case w.Workload != nil && w.Finding == string(w.Workload.Spec.Finding):
+	case w.OffersFinalLimit(), w.Workload != nil && w.Finding == string(w.Workload.Spec.Finding):
 		w.checkWorkloadsAdvice()
 	}
 

@@ -17,7 +17,6 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/internal/installation"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 	"github.com/kernel-gossip/kernel-gossip/plugin/survey"
 )
 
@@ -38,8 +37,6 @@ type Coverage struct {
 
 	// KubeletsDenied reports that the user may not use --from kubelets.
 	KubeletsDenied bool
-	// KubeletsUnchecked reports that it is unknown whether the user may use that flag.
-	KubeletsUnchecked bool
 	// doctorStep is the sentence about how to examine an exporter that has a fault, or "".
 	doctorStep string
 }
@@ -50,15 +47,6 @@ func (v Coverage) SelectDoubtful(all []*Workload) []*Workload {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(all), func(w *Workload) bool { return w.Main() == nil })
-}
-
-// CoversLightThrottling reports whether the operator reads all workloads from Prometheus. If the user may not read the
-// Lease, only a finding from Prometheus can show that.
-func (v Coverage) CoversLightThrottling(all []*Workload) bool {
-	if v.leaseErr == nil {
-		return v.readsPrometheus
-	}
-	return slices.ContainsFunc(all, func(w *Workload) bool { return w.Workload != nil && workload.IsMeasured(w.Workload) })
 }
 
 // String returns one line about what is missing or unknown, or "" for a healthy installation.
@@ -204,7 +192,6 @@ func (c *Cluster) coverageOfList(ctx context.Context, p parts, stored findings, 
 	if hasListedNodes && len(v.describeMissing()) == 0 {
 		_, err := listNodes()
 		v.KubeletsDenied = apierrors.IsForbidden(err)
-		v.KubeletsUnchecked = !v.KubeletsDenied && c.Reviews != nil
 	} else {
 		v.KubeletsDenied = c.deniesKubelets(ctx)
 	}

@@ -70,16 +70,6 @@ func TestWhatIsAGap(t *testing.T) {
 	}
 }
 
-func TestListingNodesDoesNotProveAccessToKubelets(t *testing.T) {
-	api := fake.NewClientBuilder().Build()
-	p := parts{exporters: map[string]*corev1.Pod{"covered": {}}}
-
-	for namespace, isUnchecked := range map[string]bool{"": true, "shop": false} {
-		c := &Cluster{API: api, Reviews: api, Namespace: namespace}
-		assert.Equal(t, isUnchecked, c.coverageOfList(t.Context(), p, findings{}, nil).KubeletsUnchecked, namespace)
-	}
-}
-
 func TestAnUnscrapedExporterIsReportedButIsNoGap(t *testing.T) {
 	p := parts{exporters: map[string]*corev1.Pod{"n1": {ObjectMeta: metav1.ObjectMeta{UID: "a"}}, "n2": {ObjectMeta: metav1.ObjectMeta{UID: "b"}}}}
 	assert.Empty(t, Coverage{parts: p}.String())

@@ -56,10 +56,8 @@ func loadVersion(b *testing.B, name, dir string) version {
 	var dashboard struct{ Panels []panel } // The panels of collapsed rows are nested, and Grafana does not load them.
 	require.NoError(b, json.Unmarshal(file, &dashboard))
 
-	source, err := filepath.Abs("../cmd/poll/main.go")
-	require.NoError(b, err)
 	poller := filepath.Join(b.TempDir(), "poll")
-	require.NoError(b, program.Run(exec.Command("go", "-C", dir, "build", "-o", poller, source)))
+	require.NoError(b, program.Run(exec.Command("go", "-C", filepath.Join(dir, "dev"), "build", "-o", poller, "./bench/cmd/poll")))
 
 	return version{name, dashboard.Panels, poller}
 }

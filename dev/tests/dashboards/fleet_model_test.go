@@ -30,6 +30,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/whatif"
 	"github.com/kernel-gossip/kernel-gossip/exporter/whisper"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	findings "github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
@@ -161,13 +162,13 @@ func (f *fleet) play(files []string) {
 	f.player = player
 
 	now := func() time.Time { return f.now }
-	f.store, err = store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: now, Polled: true})
+	f.store, err = store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: now})
 	require.NoError(t, err)
 
 	client, err := prometheus.NewClientWithOptions("http://prometheus.test", prometheus.ClientOptions{Transport: f, Timeout: time.Hour})
 	require.NoError(t, err)
 	f.poller = prometheus.New(prometheus.Options{
-		Client: client, Window: time.Hour, Store: f.store, Now: now, Logger: slog.New(slog.DiscardHandler),
+		Client: client, Now: now, Logger: slog.New(slog.DiscardHandler),
 		Alerts: func(context.Context, []prometheus.Alert) error { return nil },
 		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
 			found, err := f.store.Findings(ctx)
@@ -205,13 +206,14 @@ func (f *fleet) runOperator(minute int) map[string]*v1alpha1.Impact {
 
 		if e.Resolved { // The controller reacts to the end of a pod's finding.
 			c := findings.Container{Workload: owner.NewRef(e.Namespace, e.WorkloadKind, e.WorkloadName), Name: e.ContainerName}
-			_, err := f.store.ReconcileWorkload(ctx, c, findings.Retention{Polled: true})
+			_, err := f.store.ReconcileWorkload(ctx, c)
 			require.NoError(f.t, err)
 		}
 	}
 
 	f.now = atMinute(minute)
-	f.poller.Poll(ctx)
+	operatortest.Poll(f.t, f.poller, f.store)
+	require.NoError(f.t, f.store.Reconcile(ctx, findings.Retention{}))
 	found, err := f.store.Findings(ctx)
 	require.NoError(f.t, err)
 

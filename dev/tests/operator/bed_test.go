@@ -31,6 +31,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -372,11 +374,15 @@ func (o *process) alert(t *testing.T, labels, annotations string) {
 // tooLow stores what a poll reports if the workload "web" has a limit of 200m, and needs the given number of cores.
 func (b *bed) tooLow(t *testing.T, namespace, kind string, neededCores float64) {
 	t.Helper()
-	require.NoError(t, store.NewKubernetes(t.Context(), b.api, store.Options{Polled: true}).AcceptWorkload(t.Context(), workload.Report{
-		Namespace: namespace, Kind: kind, Name: "web", Container: "app", Sender: event.Sender{Reporter: event.Operator},
-		Finding: v1alpha1.LimitTooLow, Firing: true,
-		Evidence: v1alpha1.WorkloadEvidence{ThrottlePercentage: new(40.0), CPULimitCores: new(0.2), NeededCPULimitCores: &neededCores},
-	}))
+	id := workload.ID{Namespace: namespace, Kind: kind, Name: "web", Container: "app"}
+	operatortest.StoreWeek(t, b.newStore(t), id, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{CPULimitCores: new(0.2), NeededCPULimitCores: &neededCores})
+}
+
+// newStore returns a store that reads everything from the API server.
+func (b *bed) newStore(t *testing.T) *store.Kubernetes {
+	s := store.NewKubernetes(t.Context(), b.api, store.Options{})
+	s.UseCache(apitest.Unindexed{Reader: b.api})
+	return s
 }
 
 // throttledPod returns the event of a throttled container.

@@ -18,9 +18,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/printable"
-	"github.com/kernel-gossip/kernel-gossip/operator/store"
-	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
-	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 // web creates the Deployment "web" with one container, and a pod of it.
@@ -224,7 +221,7 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 	})
 }
 
-// A crash loop does not wait for Prometheus, but takes the limit of Prometheus once there is one.
+// A crash loop does not wait for Prometheus.
 func TestCrashLoopWithPrometheus(t *testing.T) {
 	t.Parallel()
 	b := setUp(t)
@@ -237,18 +234,4 @@ func TestCrashLoopWithPrometheus(t *testing.T) {
 	pod := b.web(t, "shop", "10m", "60m", nil)
 	o.send(t, killedByProbe(pod, 1, 1.1))
 	b.awaitWorkload(t, "shop", webApp, recommends("1100m"))
-
-	findings := store.NewKubernetes(t.Context(), b.api, store.Options{Polled: true})
-	r := workload.Report{
-		Namespace: "shop", Kind: "Deployment", Name: "web", Container: "app", Sender: event.Sender{Reporter: event.Operator}, Started: time.Now(),
-		Finding: v1alpha1.LimitUntold, Firing: true, Evidence: v1alpha1.WorkloadEvidence{ThrottlePercentage: new(90.0), CPULimitCores: new(0.06)},
-	}
-	require.NoError(t, findings.AcceptWorkload(t.Context(), r))
-	assert.True(t, verdict.IsFromPods(b.awaitWorkload(t, "shop", webApp, recommends("1100m"))), "a report without a limit replaces nothing")
-
-	r.Evidence.NextCPULimitCores = new(1.2)
-	require.NoError(t, findings.AcceptWorkload(t.Context(), r))
-	o.send(t, killedByProbe(pod, 2, 1.1))
-	b.await(t, "shop", b.whispers(t, "shop")[0].Name, soon, func(w *v1alpha1.KernelWhisper) bool { return w.Status.Columns.SetTo == "1200m" })
-	assert.True(t, workload.IsMeasured(b.awaitWorkload(t, "shop", webApp, recommends("1200m"))))
 }

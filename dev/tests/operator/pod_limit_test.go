@@ -25,9 +25,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/history"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
-	"github.com/kernel-gossip/kernel-gossip/operator/store"
 )
 
 const sharingPod = "web-7d4b9c5f6-x2x4q"
@@ -83,22 +83,18 @@ func sharingRecord(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(record)
 }
 
-// pollUntilFindings polls Prometheus with a simulated clock, because a finding begins only after two minutes.
-func (b *bed) pollUntilFindings(t *testing.T, url string, now time.Time) {
+// storeWeeks polls Prometheus once.
+func (b *bed) storeWeeks(t *testing.T, url string, now time.Time) {
 	t.Helper()
 	prom, err := polled.NewClient(url, "")
 	require.NoError(t, err)
 	poller := polled.New(polled.Options{
-		Client: prom, Window: time.Hour, Store: store.NewKubernetes(t.Context(), b.api, store.Options{Polled: true}),
+		Client:     prom,
 		Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.NewTextHandler(t.Output(), nil)), Now: func() time.Time { return now },
 		Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return nil, nil },
 		Alerts:    func(context.Context, []polled.Alert) error { return nil },
 	})
-	now = now.Add(-2 * time.Minute)
-	for range 3 {
-		poller.Poll(t.Context())
-		now = now.Add(time.Minute)
-	}
+	operatortest.Poll(t, poller, b.newStore(t))
 }
 
 // A pod-level limit gets one recommended limit in every view, and its containers get none.
@@ -144,7 +140,7 @@ func TestPodLevelLimit(t *testing.T) {
 	assert.Contains(t, b.await(t, ns, sharingPod+"-kw", soon, active).Spec.Insights, victim)
 	assert.Contains(t, gossip("show", "deployment/web"), "You can set the pod-level CPU limit to 750m (now 150m).")
 
-	b.pollUntilFindings(t, sharingMetrics(t, now), now)
+	b.storeWeeks(t, sharingMetrics(t, now), now)
 	findings := &v1alpha1.WorkloadWhisperList{}
 	require.NoError(t, b.api.List(t.Context(), findings))
 	require.Len(t, findings.Items, 1, "the containers get no findings")

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"log/slog"
 	"math"
 	"regexp"
 	"slices"
@@ -30,8 +29,8 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
-	"github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 	"github.com/kernel-gossip/kernel-gossip/plugin/source"
@@ -65,7 +64,6 @@ func TestCommandsAreSafe(t *testing.T) {
 	podLevel := b.atLeast(t, 34)
 	hasPolicies := b.addPolicies(t)
 	team := b.addTeam(t, hasPolicies)
-	findings := store.NewKubernetes(t.Context(), b.api, store.Options{Logger: slog.New(slog.DiscardHandler)})
 
 	var judged, commands, resizes, lowered, managed, withheld, governed, waiting atomic.Uint64
 	t.Run("seed", func(t *testing.T) {
@@ -80,7 +78,7 @@ func TestCommandsAreSafe(t *testing.T) {
 				if c.running != nil && c.resize(o) {
 					resizes.Add(1)
 				}
-				ran := c.follow(c.advice(findings))
+				ran := c.follow(c.advice())
 				for range 3 {
 					c.followAsMember(team, func(w *source.Workload) []v1alpha1.Recommendation { return w.Recommendations })
 				}
@@ -258,7 +256,7 @@ func usage(p *corev1.Pod, key corev1.ResourceName) int64 {
 }
 
 // advice reports a random demand, and returns the recommendations.
-func (c *trial) advice(findings *store.Kubernetes) []v1alpha1.Recommendation {
+func (c *trial) advice() []v1alpha1.Recommendation {
 	r := c.resources(&c.before.Spec)
 	limit := r.Limits.Cpu().AsApproximateFloat64()
 	finding, need := v1alpha1.LimitTooLow, limit*(1.4+3*c.Float64())
@@ -268,11 +266,12 @@ func (c *trial) advice(findings *store.Kubernetes) []v1alpha1.Recommendation {
 
 	c.measured = finding == v1alpha1.LimitTooHigh || !c.oneIn(3)
 	c.week = finding == v1alpha1.LimitTooHigh || c.measured && !c.oneIn(4)
-	report := c.measurement(finding, need)
+	evidence := c.measurement(need)
 	if !c.measured { // Without the rules, a poll finds only the throttling and the need.
-		report.Evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(40.0), CPULimitCores: &limit, NeededCPULimitCores: &need}
+		evidence = v1alpha1.WorkloadEvidence{ThrottlePercentage: new(40.0), CPULimitCores: &limit, NeededCPULimitCores: &need}
 	}
-	require.NoError(c.t, findings.AcceptWorkload(c.t.Context(), report))
+	id := workload.ID{Namespace: c.namespace, Kind: c.kind, Name: "web", Container: c.container}
+	operatortest.StoreWeek(c.t, c.bed.newStore(c.t), id, finding, evidence)
 
 	w := &v1alpha1.WorkloadWhisper{}
 	name := strings.ToLower(c.kind) + ".web.app"
@@ -327,9 +326,9 @@ func (c *trial) tryResize(command string) *corev1.Pod {
 	return after
 }
 
-// measurement returns a report with the evidence that only a query of Prometheus provides. Without that evidence, no
+// measurement returns the evidence that only a query of Prometheus provides. Without that evidence, no
 // request is lowered.
-func (c *trial) measurement(finding v1alpha1.Finding, needCores float64) workload.Report {
+func (c *trial) measurement(needCores float64) v1alpha1.WorkloadEvidence {
 	r := c.resources(&c.before.Spec)
 	toMillicores := func(cores float64) *float64 { return new(math.Round(1000*cores) / 1000) }
 	e := v1alpha1.WorkloadEvidence{
@@ -350,10 +349,7 @@ func (c *trial) measurement(finding v1alpha1.Finding, needCores float64) workloa
 		e.NeededMemoryLimitBytes = new(math.Round(1.2 * workingSet))
 	}
 
-	return workload.Report{
-		Namespace: c.namespace, Kind: c.kind, Name: "web", Container: c.container,
-		Finding: finding, Firing: true, Started: time.Now(), Evidence: e,
-	}
+	return e
 }
 
 // checkText checks that text from the workload's metadata stays text.

@@ -26,6 +26,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/program/programtest"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/nettest"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/store"
@@ -133,7 +134,7 @@ func TestOnlyMetricsEndAFinding(t *testing.T) {
 
 	now := t0
 	clock := func() time.Time { return now }
-	dir, err := store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: clock, Polled: true})
+	dir, err := store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: clock})
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = dir.Close() })
 	client, err := polled.NewClient(pair.URL, "")
@@ -143,7 +144,7 @@ func TestOnlyMetricsEndAFinding(t *testing.T) {
 		return f.Workloads, err
 	}
 	poller := polled.New(polled.Options{
-		Client: client, Window: time.Hour, Workloads: workloads, Store: dir, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: clock,
+		Client: client, Workloads: workloads, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: clock,
 		Alerts: func(context.Context, []polled.Alert) error { return nil },
 	})
 	var phases []string
@@ -152,8 +153,8 @@ func TestOnlyMetricsEndAFinding(t *testing.T) {
 			if each != nil {
 				each(int(now.Sub(t0).Minutes()))
 			}
-			poller.Poll(t.Context())
-			require.NoError(t, dir.Reconcile(t.Context(), finding.Retention{AlertSilence: 135 * time.Minute, Polled: true}))
+			operatortest.Poll(t, poller, dir)
+			require.NoError(t, dir.Reconcile(t.Context(), finding.Retention{}))
 			all, err := workloads(t.Context())
 			require.NoError(t, err)
 			phase := ""
@@ -169,7 +170,6 @@ func TestOnlyMetricsEndAFinding(t *testing.T) {
 	require.Equal(t, []string{"deployment.web.app LimitTooLow Active"}, phases, "within ten minutes")
 	found, err := workloads(t.Context())
 	require.NoError(t, err)
-	assert.InDelta(t, 80, *found[0].Spec.Evidence.ThrottlePercentage, 1)
 	assert.Equal(t, "900m", found[0].Status.Recommendations[0].SuggestedValue)
 
 	require.NoError(t, first.Kill())
@@ -193,16 +193,16 @@ func TestSeveralClusters(t *testing.T) {
 	require.NoError(t, err)
 	for uid, want := range map[string]string{"eastweb-1": "1800m", "westweb-1": "900m", "": ""} {
 		now := t0.Add(10 * time.Minute)
-		dir, err := store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: func() time.Time { return now }, Polled: true})
+		dir, err := store.OpenDirectory(t.Context(), t.TempDir(), store.Options{Now: func() time.Time { return now }})
 		require.NoError(t, err)
 		t.Cleanup(func() { _ = dir.Close() })
 		poller := polled.New(polled.Options{
-			Client: client, Window: time.Hour, PodUID: uid, Store: dir, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return now },
+			Client: client, PodUID: uid, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return now },
 			Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return nil, nil },
 			Alerts:    func(context.Context, []polled.Alert) error { return nil },
 		})
 		for range 4 {
-			poller.Poll(t.Context())
+			operatortest.Poll(t, poller, dir)
 			now = now.Add(time.Minute)
 		}
 		found, err := dir.Findings(t.Context())

@@ -17,6 +17,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	past "github.com/kernel-gossip/kernel-gossip/dev/testbed/history"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -74,9 +75,12 @@ func eightDays(now time.Time) *past.History {
 // memoryStore keeps findings about workloads that request 1Gi of memory.
 type memoryStore map[string]*v1alpha1.WorkloadWhisper
 
-func (s memoryStore) AcceptWorkload(_ context.Context, r workload.Report) error {
-	s[r.Name], _ = workload.Merge(s[r.Name], workload.Template{MemoryRequestBytes: new(1024.0 * mebibyte)}, r, r.Started)
-	return nil
+func (s memoryStore) poll(t *testing.T, poller *polled.Poller, now time.Time) {
+	poller.Poll(t.Context(), func(c finding.Container) {
+		id := c.ID()
+		id.Kind = poller.Week(c).Kind
+		s[id.Name], _ = workload.Next(id, verdict.Input{Polled: true, Week: poller.Week(c), Now: now}, workload.Template{MemoryRequestBytes: new(1024.0 * mebibyte)})
+	})
 }
 
 // Nothing is lowered unless the Prometheus that evaluates the rules has kept a week. A limit is
@@ -122,13 +126,11 @@ func TestLoweringNeedsAWeek(t *testing.T) {
 
 			now, findings := time.Now(), memoryStore{}
 			poller := polled.New(polled.Options{
-				Client: client, Window: time.Hour, Store: findings, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.NewTextHandler(t.Output(), nil)), Now: func() time.Time { return now },
+				Client: client, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.NewTextHandler(t.Output(), nil)), Now: func() time.Time { return now },
 				Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return nil, nil },
 				Alerts:    func(context.Context, []polled.Alert) error { return nil },
 			})
-			poller.Poll(t.Context())
-			now = now.Add(2 * time.Minute)
-			poller.Poll(t.Context())
+			findings.poll(t, poller, now)
 			got := map[string][]string{}
 			for name, w := range findings {
 				got[name] = nil

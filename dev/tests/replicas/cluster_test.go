@@ -37,6 +37,7 @@ type cluster struct {
 	snapshot   *sampler.Snapshot
 	judge      verdict.Judge
 	exporter   *whisper.Engine
+	reporter   *operatortest.Reporter
 	monitoring *monitoring // nil without Prometheus
 
 	// A restart of the operator replaces these fields.
@@ -54,6 +55,7 @@ func newCluster(t *testing.T, random *rand.Rand, m *monitoring, replicas ...int)
 		api:        apitest.NewServer(),
 		probes:     map[*pod]*probe{},
 		exporter:   whisper.NewEngine(whisper.DefaultConfig()),
+		reporter:   operatortest.NewReporter(""),
 		monitoring: m,
 	}
 	for i, n := range replicas {
@@ -122,8 +124,9 @@ func (c *cluster) runOperator() {
 }
 
 func (c *cluster) sendEvents() {
-	for _, e := range c.exporter.Observe(c.snapshot) {
-		c.operator.ReceiveEvent(e)
+	events := c.exporter.Observe(c.snapshot)
+	c.reporter.Send(c.operator, c.now, events, c.exporter.Unknown())
+	for _, e := range events {
 		c.nextCheck[e.(event.CPUThrottle).WorkloadName] = c.now
 	}
 }

@@ -56,6 +56,7 @@ type cluster struct {
 	snapshot   *sampler.Snapshot
 	judge      verdict.Judge
 	engine     *whisper.Engine
+	reporter   *operatortest.Reporter
 	recorder   *record.Recorder
 	collectors prometheus.Gatherer
 
@@ -66,31 +67,29 @@ type cluster struct {
 func newCluster(t *testing.T, r route, annotation string) *cluster {
 	c := &cluster{
 		t: t, route: r, annotation: annotation, now: start, api: apitest.NewServer(),
-		engine: whisper.NewEngine(whisper.DefaultConfig()), recorder: record.New(node),
+		engine: whisper.NewEngine(whisper.DefaultConfig()), reporter: operatortest.NewReporter(""), recorder: record.New(node),
 	}
 	now := func() time.Time { return c.now }
 
 	c.pod = &pod{name: "web-abc-1", id: 2, created: start.Add(-time.Hour), limit: lowLimit}
 	c.deploy()
 
-	if c.uses(polls) {
+	if c.route == together {
 		c.collectors = promtest.NewCollectors(t, func() *sampler.Snapshot { return c.snapshot }, now)
 		c.prometheus = promtest.New(t)
 	}
 
 	options := operatortest.Options{Now: now}
-	if c.uses(polls) {
+	if c.route == together {
 		options.Prometheus = c.prometheus
 	}
-	if c.uses(records) {
+	if c.route != events {
 		options.Records = c.readRecords
 	}
 	c.operator = operatortest.Start(t, c.api, options)
 
 	return c
 }
-
-func (c *cluster) uses(r route) bool { return c.route == r || c.route == together }
 
 // deploy stores the Deployment and its pod. Like the garbage collector, it deletes the findings of other pods.
 func (c *cluster) deploy() {
@@ -150,9 +149,7 @@ func (c *cluster) run(l load, span time.Duration) {
 		c.judge.Decide(c.snapshot)
 		c.recorder.Observe(c.snapshot)
 
-		if c.uses(events) || c.uses(records) {
-			c.sendEvents(l)
-		}
+		c.sendEvents(l)
 		if c.now.Sub(start)%time.Minute == 0 {
 			c.runOperator()
 		}
@@ -160,9 +157,8 @@ func (c *cluster) run(l load, span time.Duration) {
 }
 
 func (c *cluster) sendEvents(l load) {
-	for _, e := range c.engine.Observe(c.snapshot) {
-		c.operator.ReceiveEvent(e)
-	}
+	events := c.engine.Observe(c.snapshot)
+	c.reporter.Send(c.operator, c.now, events, c.engine.Unknown())
 	if l.restartsEvery > 0 && c.now.Sub(start)%l.restartsEvery == 0 {
 		c.operator.ReceiveEvent(c.pod.restart(c.now))
 	}
@@ -180,10 +176,8 @@ func (c *cluster) runPrometheus() {
 	c.prometheus.Scrape("operator", c.operator, c.now)
 	firing := c.prometheus.EvaluateRules(c.now)
 
-	if c.uses(polls) {
-		c.operator.Poll()
-	}
-	if c.route == together && len(firing) > 0 {
+	c.operator.Poll()
+	if len(firing) > 0 {
 		body, err := json.Marshal(firing)
 		require.NoError(c.t, err)
 		c.operator.ReceiveAlerts(body)

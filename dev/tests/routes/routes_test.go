@@ -5,7 +5,6 @@
 package routes_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -21,8 +20,6 @@ type route string
 const (
 	// events have a result only after a resize in place, and only in the pod's finding.
 	events route = "events"
-	// polls have no verdicts. They carry only a harmful delay of a server's requests, as stale harm.
-	polls route = "polls"
 	// records have no verdicts, so the row comes from the events.
 	records  route = "records"
 	together route = "together"
@@ -142,7 +139,6 @@ func kindsOfHarm() map[string]kindOfHarm {
 		"a loss that ends": {
 			before: load{lostPerSecond: 180, judge: dropsDatagrams},
 			want:   answer{lossRow, "The loss of datagrams went from 180 per second to 0 per second."},
-			gaps:   map[route]gap{polls: {answer{"none measured", onlyThrottling}, "only the events have other harm than a delay"}},
 		},
 		"a loss that halves": {
 			before: load{lostPerSecond: 180, judge: dropsDatagrams},
@@ -201,26 +197,12 @@ func (h kindOfHarm) answerOn(r route) (want answer, why string) {
 	if g, ok := h.gaps[r]; ok {
 		return g.answer, "This route is listed with a gap: " + g.reason
 	}
-	if r == polls {
-		return answer{h.want.row + " (stale)", h.want.result}, ""
-	}
 	return h.want, ""
-}
-
-func (h kindOfHarm) takes(r route) bool {
-	_, hasGap := h.gaps[r]
-	isHarmfulDelay := strings.HasPrefix(h.want.row, "latency") && !strings.HasSuffix(h.want.row, "tolerated")
-
-	return r != polls || hasGap || isHarmfulDelay
 }
 
 func TestEachHarmOnEachRoute(t *testing.T) {
 	for name, h := range kindsOfHarm() {
-		for _, r := range []route{events, polls, records, together} {
-			if !h.takes(r) {
-				continue
-			}
-
+		for _, r := range []route{events, records, together} {
 			t.Run(name+"/"+string(r), func(t *testing.T) {
 				c := newCluster(t, r, h.annotation)
 				c.run(h.before, 25*time.Minute)

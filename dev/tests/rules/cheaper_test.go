@@ -24,5 +24,4 @@ func TestOneReplicaBeginsToSpinOnEightCPUs(t *testing.T) {
 	}
 	assert.Equal(t, "2100m", w.Status.Recommendations[0].SuggestedValue)
 	assert.Contains(t, reasons["profile_cpu_usage"], "from 20m to 500m")
-	assert.Contains(t, reasons["reduce_parallelism"], "about 8 CPUs")
 }

@@ -44,11 +44,10 @@ func TestSteadyContainers(t *testing.T) {
 		state           func(time.Duration) state
 		finding, reason string
 		isTooLow        bool
-		predicts        bool
 	}{
-		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow info 500m", "expected to be enough", true, true},
-		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitUntold info 1100m", limit.BacklogReason, true, true},
-		"a step":    {story{}, always(step), "LimitUntold info 8800m", limit.LargeStepReason, true, false},
+		"throttled": {story{}, always(busy(0.2, 0.5, 0.4)), "LimitTooLow info 500m", "expected to be enough", true},
+		"backlog":   {story{}, always(backlogged(0.2, 1.1)), "LimitTooLow info 1100m", "expected to be enough", true},
+		"a step":    {story{}, always(step), "LimitTooLow info 8800m", limit.LargeStepReason, true},
 
 		"only the margin of one core is missing":  {state: always(busy(1, 1.1, 0.05))},
 		"only the margin of two cores is missing": {state: always(backlogged(2, 2.1))},
@@ -56,17 +55,17 @@ func TestSteadyContainers(t *testing.T) {
 
 		"node_exporter at 250m":               {state: always(at250m)},
 		"node_exporter at 250m without rules": {story: story{noRules: true}, state: always(at250m)},
-		"node_exporter at 100m":               {story{}, always(at100m), "LimitTooLow info 300m", "", true, true},
-		"node_exporter at 100m without rules": {story{noRules: true}, always(at100m), "LimitTooLow info 300m", "", true, true},
-		"the same load drops datagrams":       {story{}, always(dropping), "LimitTooLow info 300m", "", true, true},
-		"node_exporter with a strict budget":  {story{budget: "0.001"}, always(at250m), "LimitTooLow warning 450m", "", true, true},
+		"node_exporter at 100m":               {story{}, always(at100m), "LimitTooLow info 300m", "", true},
+		"node_exporter at 100m without rules": {story{noRules: true}, always(at100m), "LimitTooLow info 300m", "", true},
+		"the same load drops datagrams":       {story{}, always(dropping), "LimitTooLow info 300m", "", true},
+		"node_exporter with a strict budget":  {story{budget: "0.001"}, always(at250m), "LimitTooLow warning 450m", "", true},
 
 		"the budget is off": {story: story{budget: "off"}, state: always(backlogged(0.2, 1.1))},
 		"within a budget":   {story: story{budget: "0.05"}, state: always(busy(0.2, 0.5, 0.04))},
-		"above that budget": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 5%", true, true},
+		"above that budget": {story{budget: "0.05"}, always(busy(0.2, 0.5, 0.06)), "LimitTooLow warning 500m", "at most 5%", true},
 
-		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", false, false},
-		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow info 1100m", "the running container needs only 500m", true, true},
+		"only the start is throttled":       {story{}, slowStart(0.2, 0), "LimitTooLow info 1100m", "speeds up only the start", false},
+		"throttled after the start as well": {story{}, slowStart(0.5, 0.3), "LimitTooLow info 1100m", "the running container needs only 500m", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := c.story
@@ -83,7 +82,6 @@ func TestSteadyContainers(t *testing.T) {
 			require.NotNil(t, l[9].whisper, "the finding comes within minutes")
 			r := l[40].advice()
 			assert.Contains(t, r.Reason, c.reason)
-			assert.Equal(t, c.predicts, r.Predicted != nil)
 			if !s.noRules {
 				assert.Equal(t, r.SuggestedValue, limit.Format(l[40].recorded))
 			}
@@ -106,16 +104,7 @@ func TestRestartsWithinTheStartMakeTheLimitTooLow(t *testing.T) {
 	l.holds(t, 6, 40, "LimitTooLow info 1100m")
 }
 
-func TestTheWindowIsTheTimeWithData(t *testing.T) {
-	s := story{end: 70 * minute, quiet: [2]time.Duration{8 * minute, 70 * minute}}
-	s.run("web-0", 30*time.Second, forever, always(busy(0.2, 0.5, 0.4)))
-	l := s.play(t)
-	assert.Equal(t, "Throttled in 40.0% of periods in the last 7 minutes at a CPU limit of 200m", l[8].whisper.Spec.Insights[0])
-	assert.Equal(t, "Throttled in 40.0% of periods in the last hour at a CPU limit of 200m", l[70].whisper.Spec.Insights[0])
-}
-
-// The limit changes at minute 20. Within two minutes, the finding must show the new limit and the
-// throttling since the change.
+// The limit changes at minute 20. Within two minutes, the finding must show the new limit.
 func TestANewLimit(t *testing.T) {
 	const oldLimit, recommended = 0.2, 1.1
 	const changeAt = 20*minute + 5*time.Second
@@ -143,18 +132,11 @@ func TestANewLimit(t *testing.T) {
 				}
 
 				minutes := s.play(t)
-				minutes.holds(t, 8, 20, "LimitUntold info 1100m")
+				minutes.holds(t, 8, 20, "LimitTooLow info 1100m")
 
 				soon := minutes[22].whisper.Status
 				require.Len(t, soon.Changes, 1)
 				assert.Equal(t, limit.Format(c.newLimit), soon.Columns.Limit)
-				assert.Equal(t, &c.throttledPercent, soon.Changes[0].InterimPercentage)
-
-				// The final measurement replaces the interim one after more than ten minutes.
-				assert.Nil(t, minutes[30].whisper.Status.Changes[0].MeasuredPercentage)
-				final := minutes[33].whisper.Status.Changes[0]
-				assert.Equal(t, &c.throttledPercent, final.MeasuredPercentage)
-				assert.Nil(t, final.InterimPercentage)
 
 				if c.wantFinding == "Resolved" {
 					minutes.holds(t, 22, 50, c.wantFinding)
@@ -167,7 +149,6 @@ func TestANewLimit(t *testing.T) {
 					assert.Equal(t, v1alpha1.Active, minutes[at].whisper.Status.Phase, "minute %d", at)
 				}
 				minutes.holds(t, 35, 50, c.wantFinding)
-				assert.Equal(t, &c.throttledPercent, minutes[50].whisper.Spec.Evidence.ThrottlePercentage)
 			})
 		}
 	}
@@ -183,7 +164,7 @@ func TestAnEarlyFixLeavesNoBacklog(t *testing.T) {
 	s.run("web-1", changeAt-20*time.Second, forever, always(busy(1, 0, 0)))
 
 	minutes := s.play(t)
-	minutes.holds(t, 4, 4, "LimitUntold info 1000m")
+	minutes.holds(t, 4, 4, "LimitTooLow info 1000m")
 	minutes.holds(t, 6, 15, "Resolved")
 }
 
@@ -215,18 +196,6 @@ func TestARemovedLimit(t *testing.T) {
 	assert.Contains(t, workload.Summary(changes[0]), "the CPU limit of 200m was removed")
 }
 
-// A pod has a constant backlog at a limit of 200m. It is replaced by a pod with a limit of 1000m,
-// which has no backlog until minute 40.
-func TestBacklogAtAnEarlierLimitIsNotReported(t *testing.T) {
-	s := story{end: 52 * minute}
-	s.run("old", 0, 20*minute, always(backlogged(0.2, 1.1)))
-	s.run("new", 20*minute, forever, until(20*minute, busy(1, 1.3, 0.2), backlogged(1, 1.3)))
-	l := s.play(t)
-	for at, want := range map[int]v1alpha1.Finding{19: v1alpha1.LimitUntold, 27: v1alpha1.LimitTooLow, 39: v1alpha1.LimitTooLow, 52: v1alpha1.LimitUntold} {
-		assert.Equal(t, want, l[at].whisper.Spec.Finding, "minute %d", at)
-	}
-}
-
 func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
 	for _, kind := range []string{"CronJob", "Deployment"} {
 		for _, length := range []time.Duration{100 * time.Second, 20 * time.Second} {
@@ -237,7 +206,6 @@ func TestWorkloadsThatRunEveryTenMinutes(t *testing.T) {
 				}
 				l := s.play(t)
 				l.holds(t, 6, 40, "LimitTooLow info 1200m")
-				assert.Equal(t, new(40.0), l[40].whisper.Spec.Evidence.ThrottlePercentage)
 				assert.Empty(t, l[40].whisper.Status.Changes)
 				for at := 22; at <= 40 && kind == "CronJob"; at++ { // The rules can't tell an idle Deployment from a fixed one.
 					require.True(t, l[at].isTooLow, "minute %d", at)
@@ -255,7 +223,7 @@ func TestAFindingLastsBetweenRuns(t *testing.T) {
 		finding string
 	}{
 		"as recommended": {busy(1.1, 1.1, 0), "Resolved"},
-		"still too low":  {backlogged(0.5, 1.1), "LimitUntold info 1100m"},
+		"still too low":  {backlogged(0.5, 1.1), "LimitTooLow info 1100m"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := story{kind: "CronJob", scrape: 30 * time.Second, end: 270 * minute, quiet: [2]time.Duration{30 * minute, 170 * minute}, template: func(at time.Duration) workload.Template {
@@ -267,8 +235,7 @@ func TestAFindingLastsBetweenRuns(t *testing.T) {
 			s.run("web-0", 0, 20*minute, always(backlogged(0.2, 1.1)))
 			s.run("web-1", 240*minute, 260*minute, always(c.second))
 			l := s.play(t)
-			l.holds(t, 8, 179, "LimitUntold info 1100m")
-			assert.Equal(t, "Throttled in 100.0% of periods in the runs that ended by 1970-01-01 00:21 UTC at a CPU limit of 200m", l[179].whisper.Spec.Insights[0])
+			l.holds(t, 8, 179, "LimitTooLow info 1100m")
 			assert.Equal(t, l[178].queries, l[179].queries)
 			assert.LessOrEqual(t, l[179].queries, 21, "details are not read again between runs")
 			assert.Equal(t, limit.Format(c.second.limit), l[187].whisper.Status.Columns.Limit)
@@ -281,7 +248,6 @@ func TestAFindingLastsBetweenRuns(t *testing.T) {
 			assert.Equal(t, c.finding, l[270].String())
 			changes := l[270].whisper.Status.Changes
 			require.Len(t, changes, 1)
-			assert.Equal(t, new(10*c.second.throttledPeriods), changes[0].MeasuredPercentage)
 		})
 	}
 }

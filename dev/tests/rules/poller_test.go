@@ -26,7 +26,9 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
+	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
@@ -247,7 +249,7 @@ func (s *story) play(t *testing.T) timeline {
 			assert.NoError(t, err, expr)
 			return found, err
 		}),
-		Window: time.Hour, Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return now }, Store: stored,
+		Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler), Now: func() time.Time { return now },
 		Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return stored.all, nil },
 		Alerts:    func(context.Context, []polled.Alert) error { return nil },
 	})
@@ -266,7 +268,11 @@ func (s *story) play(t *testing.T) timeline {
 			return
 		}
 		now, query, queries = at, q, 0
-		poller.Poll(t.Context())
+		poller.Poll(t.Context(), func(c finding.Container) { stored.reconcile(c, poller.Week(c)) })
+		for _, w := range stored.all {
+			stored.reconcile(finding.ContainerIn(w), poller.Week(finding.ContainerIn(w)))
+		}
+
 		tooLow, err := q(t.Context(), toRaise, at)
 		require.NoError(t, err)
 		m := moment{queries: queries, isTooLow: len(tooLow) > 0}
@@ -317,16 +323,19 @@ type findings struct {
 	template func(at time.Duration) workload.Template // may be nil
 }
 
-func (f *findings) AcceptWorkload(_ context.Context, r workload.Report) error {
+func (f *findings) reconcile(c finding.Container, week *verdict.Week) {
 	var template workload.Template
 	if f.template != nil {
 		template = f.template(f.now.Sub(time.Unix(0, 0)))
 	}
-	i := slices.IndexFunc(f.all, func(w *v1alpha1.WorkloadWhisper) bool { return w.Namespace == r.Namespace && w.Name == r.ObjectName() })
-	if i >= 0 {
-		f.all[i], _ = workload.Merge(f.all[i], template, r, *f.now)
-	} else if w, _ := workload.Merge(nil, template, r, *f.now); w != nil {
+
+	id := c.ID()
+	in := verdict.Input{Polled: true, Week: week, Now: *f.now}
+	if i := slices.IndexFunc(f.all, func(w *v1alpha1.WorkloadWhisper) bool { return finding.ContainerIn(w) == c }); i >= 0 {
+		in.Previous = f.all[i]
+		f.all = slices.Concat(f.all[:i], f.all[i+1:])
+	}
+	if w, _ := workload.Next(id, in, template); w != nil {
 		f.all = append(f.all, w)
 	}
-	return nil
 }

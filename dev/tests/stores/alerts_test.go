@@ -171,7 +171,7 @@ func TestOneAlertForEachIncident(t *testing.T) {
 		}
 		assert.Equal(t, want, got, name)
 
-		found, _, problem := s.poll(t, s.client(t), "throttled", "")
+		found, problem := s.poll(t, s.client(t), "throttled", "")
 		assert.Nil(t, problem, name)
 		assert.Equal(t, map[string]finding{"web": {v1alpha1.LimitTooLow, "1100m", 3}}, found, name)
 	}

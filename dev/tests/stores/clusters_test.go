@@ -74,7 +74,7 @@ func TestTwoClustersInOneStore(t *testing.T) {
 					options.HasPod = func(_ context.Context, _, _, uid string) (bool, error) { return uid == o.podUID, nil }
 				}
 				require.NoError(t, client.SetClusterOptions(options))
-				found, _, problem := s.poll(t, client, o.name, o.podUID)
+				found, problem := s.poll(t, client, o.name, o.podUID)
 				want := map[string]finding{}
 				if o.recommended != "" {
 					want["web"] = finding{v1alpha1.LimitTooLow, o.recommended, 1}

@@ -42,7 +42,7 @@ func TestRecording(t *testing.T) {
 
 	vm, server := inVictoriaMetrics(t, classic, time.Minute, read(t, ruleFiles(t)...))
 	alerts := vm.alerts(t)
-	found, throttled, problem := vm.poll(t, vm.client(t), "", "")
+	found, problem := vm.poll(t, vm.client(t), "", "")
 	assert.Nil(t, problem)
 	assert.Contains(t, strings.Join(alerts, "\n"), `"KernelGossipMetricsLie"`)
 	assert.NotEmpty(t, found)
@@ -53,10 +53,9 @@ func TestRecording(t *testing.T) {
 		"native histograms":  inPrometheus(t, native, time.Minute, append(ruleFiles(t), filepath.Join(root, "rules", rules.NativeHistograms))),
 	} {
 		assert.ElementsMatch(t, reference.alerts(t), alerts, name)
-		want, wantThrottled, problem := reference.poll(t, reference.client(t), "", "")
+		want, problem := reference.poll(t, reference.client(t), "", "")
 		assert.Nil(t, problem, name)
 		assert.Equal(t, want, found, name)
-		assert.InDeltaMapValues(t, wantThrottled, throttled, 2, name)
 	}
 	t.Run("dashboards", func(t *testing.T) { checkDashboards(t, vm, classic) })
 	t.Run("live vmalert", func(t *testing.T) { checkLiveAlerter(t, server, ruleFiles(t), `The recommended CPU limit is \d+m\.`) })
@@ -204,9 +203,8 @@ func TestMoreThanAWeek(t *testing.T) {
 	reference := inPrometheus(t, r, 3*time.Minute, files)
 
 	for name, s := range map[string]store{"Prometheus": reference, "VictoriaMetrics": vm} {
-		found, throttled, problem := s.poll(t, s.client(t), "", "")
+		found, problem := s.poll(t, s.client(t), "", "")
 		assert.Nil(t, problem, name)
 		assert.Equal(t, map[string]finding{"high": {v1alpha1.LimitTooHigh, "500m", 1}, "low": {v1alpha1.LimitTooLow, "900m", 2}}, found, name)
-		assert.InDelta(t, 23, throttled["low"], 1.5, "%s weighs the replicas by their periods", name)
 	}
 }

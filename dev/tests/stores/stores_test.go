@@ -24,6 +24,7 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/play"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/victoria"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	findings "github.com/kernel-gossip/kernel-gossip/operator/store"
 	"github.com/kernel-gossip/kernel-gossip/rules"
@@ -130,14 +131,14 @@ type finding struct {
 	Replicas    int64
 }
 
-// poll runs the operator's poller over the last few minutes. It returns the findings and their
-// throttle percentages, both keyed by workload name. It also returns the problem that `doctor`
+// poll runs the operator's poller over the last few minutes. It returns the findings,
+// keyed by workload name. It also returns the problem that `doctor`
 // would report.
-func (s store) poll(t *testing.T, client *polled.Client, cluster, podUID string) (map[string]finding, map[string]float64, *polled.Problem) {
+func (s store) poll(t *testing.T, client *polled.Client, cluster, podUID string) (map[string]finding, *polled.Problem) {
 	t.Helper()
 	now := s.end.Add(-4 * time.Minute)
 	clock := func() time.Time { return now }
-	dir, err := findings.OpenDirectory(t.Context(), t.TempDir(), findings.Options{Now: clock, Polled: true})
+	dir, err := findings.OpenDirectory(t.Context(), t.TempDir(), findings.Options{Now: clock})
 	require.NoError(t, err)
 	defer dir.Close()
 	workloads := func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
@@ -145,19 +146,18 @@ func (s store) poll(t *testing.T, client *polled.Client, cluster, podUID string)
 		return f.Workloads, err
 	}
 	poller := polled.New(polled.Options{
-		Client: client, Cluster: cluster, PodUID: podUID, Window: time.Hour, Workloads: workloads, Store: dir, Now: clock,
+		Client: client, Cluster: cluster, PodUID: podUID, Workloads: workloads, Now: clock,
 		Alerts: func(context.Context, []polled.Alert) error { return nil }, Registerer: prometheus.NewRegistry(),
 		Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
 	for ; now.Before(s.end); now = now.Add(time.Minute) {
-		poller.Poll(t.Context())
+		operatortest.Poll(t, poller, dir)
 	}
 	all, err := workloads(t.Context())
 	require.NoError(t, err)
-	found, throttled := map[string]finding{}, map[string]float64{}
+	found := map[string]finding{}
 	for _, w := range all {
 		found[w.Spec.WorkloadName] = finding{w.Spec.Finding, w.Status.Columns.SetTo, *w.Spec.Evidence.Replicas}
-		throttled[w.Spec.WorkloadName] = *w.Spec.Evidence.ThrottlePercentage
 	}
-	return found, throttled, poller.Check(t.Context())
+	return found, poller.Check(t.Context())
 }

@@ -55,7 +55,7 @@ func Start(t *testing.T, api *apitest.Server, options Options) *Operator {
 	registry := prometheus.NewRegistry()
 	o := &Operator{Gatherer: registry, t: t, api: api}
 
-	o.store = store.NewKubernetes(t.Context(), api, store.Options{Polled: options.Prometheus != nil, TeamLabel: owner.TeamLabel, Metrics: store.NewMetrics(registry), Now: now, Logger: log})
+	o.store = store.NewKubernetes(t.Context(), api, store.Options{TeamLabel: owner.TeamLabel, Metrics: store.NewMetrics(registry), Now: now, Logger: log})
 	o.store.UseCache(api)
 	if options.Records != nil {
 		o.store.UseExporters(options.Records.Visit)
@@ -67,10 +67,11 @@ func Start(t *testing.T, api *apitest.Server, options Options) *Operator {
 	o.store.UseTeams(o.annotations.TeamOf)
 
 	restarts := enrich.NewRestarts(o.annotations, nil, now, registry, log)
-	o.intake = intake.New(restarts, intake.Options{Now: now, Logger: log}).Handler()
+	o.intake = intake.New(restarts, intake.Options{Reported: o.store.Reported, Now: now, Logger: log}).Handler()
 
 	if options.Prometheus != nil {
 		o.poller = o.newPoller(options, log)
+		o.store.UseWeeks(o.poller.Week)
 	}
 	return o
 }
@@ -81,7 +82,7 @@ func (o *Operator) newPoller(options Options, log *slog.Logger) *poll.Poller {
 	require.NoError(o.t, err)
 
 	return poll.New(poll.Options{
-		Client: client, Window: time.Hour, Store: o.store, Now: options.Now, Logger: log,
+		Client: client, Now: options.Now, Logger: log,
 		Alerts: func(context.Context, []poll.Alert) error { return nil },
 		Workloads: func(ctx context.Context) ([]*v1alpha1.WorkloadWhisper, error) {
 			found, err := o.store.Findings(ctx)
@@ -90,7 +91,7 @@ func (o *Operator) newPoller(options Options, log *slog.Logger) *poll.Poller {
 	})
 }
 
-// ReceiveEvent accepts an exporter's event.
+// ReceiveEvent accepts an event that is not part of a report.
 func (o *Operator) ReceiveEvent(e event.Event) {
 	body, err := json.Marshal(e)
 	require.NoError(o.t, err)
@@ -101,20 +102,25 @@ func (o *Operator) ReceiveEvent(e event.Event) {
 func (o *Operator) ReceiveAlerts(body []byte) { o.post(intake.PathPrometheus, body) }
 
 func (o *Operator) post(path string, body []byte) {
+	response := o.serve(path, body)
+	require.Less(o.t, response.Code, http.StatusMultipleChoices, response.Body.String())
+}
+
+func (o *Operator) serve(path string, body []byte) *httptest.ResponseRecorder {
 	request := httptest.NewRequestWithContext(o.t.Context(), http.MethodPost, path, bytes.NewReader(body))
 	request.Header.Set("Content-Type", "application/json")
 
 	response := httptest.NewRecorder()
 	o.intake.ServeHTTP(response, request)
-	require.Less(o.t, response.Code, http.StatusMultipleChoices, response.Body.String())
+	return response
 }
 
-// Poll reads the workloads' metrics from Prometheus.
-func (o *Operator) Poll() { o.poller.Poll(o.t.Context()) }
+// Poll reads the workloads' metrics from Prometheus, and updates the findings whose values have changed.
+func (o *Operator) Poll() { Poll(o.t, o.poller, o.store) }
 
 // Reconcile updates the finding about a workload's container, and returns the time until the next check.
 func (o *Operator) Reconcile(c finding.Container) time.Duration {
-	wait, err := o.store.ReconcileWorkload(o.t.Context(), c, finding.Retention{Polled: o.poller != nil})
+	wait, err := o.store.ReconcileWorkload(o.t.Context(), c)
 	require.NoError(o.t, err)
 	return wait
 }
@@ -124,4 +130,24 @@ func (o *Operator) Findings() store.Findings {
 	found, err := o.store.Findings(o.t.Context())
 	require.NoError(o.t, err)
 	return found
+}
+
+// Settle does what the controllers do after a change. It updates the findings of the workloads that have a finding
+// about a pod, and copies their limits into the findings of the replicas.
+func (o *Operator) Settle() {
+	done := map[finding.Container]bool{}
+	for _, w := range o.Findings().Whispers {
+		if c, ok := finding.LimitedIn(w); ok && !done[c] {
+			done[c] = true
+			o.Reconcile(c)
+		}
+	}
+
+	for _, w := range o.Findings().Whispers {
+		changed, err := o.store.ShareLimit(o.t.Context(), w)
+		require.NoError(o.t, err)
+		if changed {
+			require.NoError(o.t, o.store.ApplyStatus(o.t.Context(), w))
+		}
+	}
 }

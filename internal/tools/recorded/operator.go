@@ -6,10 +6,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/apitest"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
-	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 )
 
@@ -50,21 +48,6 @@ func (o *operator) updatePod(v PodVersion) {
 		o.api.Remove(v.Pod)
 	} else {
 		o.api.Put(v.Pod)
-	}
-}
-
-// receive accepts an event, and updates the findings about its pod's workload.
-func (o *operator) receive(e event.Event) {
-	o.ReceiveEvent(e)
-	o.reconcile(func(pod string) bool { return pod == e.About().PodName })
-}
-
-// reconcile updates the findings about the workloads of the selected pods, as the controller does.
-func (o *operator) reconcile(isSelected func(pod string) bool) {
-	for _, w := range o.Findings().Whispers {
-		if isSelected(w.Spec.PodName) && w.Spec.SignalType == event.TypeCPUThrottle {
-			o.Reconcile(finding.ContainerIn(w))
-		}
 	}
 }
 

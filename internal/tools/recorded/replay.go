@@ -14,7 +14,7 @@ import (
 // PictureTape is the recording that the documentation's pictures show.
 const PictureTape = "tuned"
 
-// Replay plays a tape through the exporter, which sends its events to the operator.
+// Replay plays a tape through the exporter, which sends its reports to the operator.
 type Replay struct {
 	Operator *operatortest.Operator
 	// Snapshot and Events belong to the last sample.
@@ -22,6 +22,7 @@ type Replay struct {
 	Events   []event.Event
 
 	exporter *exporter
+	reporter *operatortest.Reporter
 	operator *operator
 
 	began time.Time
@@ -37,12 +38,15 @@ func StartReplay(t *testing.T, tape *Tape) *Replay {
 	log := slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	o := startOperator(t, tape.Owners)
 
-	return &Replay{Operator: o.Operator, exporter: startExporter(t, tape, log), operator: o, began: tape.Began, clock: tape.Clock, pods: tape.Pods}
+	return &Replay{
+		Operator: o.Operator, exporter: startExporter(t, tape, log), reporter: operatortest.NewReporter(tape.Node), operator: o,
+		began: tape.Began, clock: tape.Clock, pods: tape.Pods,
+	}
 }
 
 // List returns the rows of the plugin's list.
 func (r *Replay) List() []*summary.Summary {
-	r.operator.reconcile(func(string) bool { return true })
+	r.operator.Settle()
 	return r.operator.list()
 }
 
@@ -61,8 +65,8 @@ func (r *Replay) Next() bool {
 	}
 
 	r.Snapshot, r.Events = r.exporter.takeSample(next.Sample)
-	for _, e := range r.Events {
-		r.operator.receive(e)
+	if r.reporter.Send(r.Operator, r.Snapshot.At, r.Events, r.exporter.engine.Unknown()) {
+		r.operator.Settle()
 	}
 	return true
 }

@@ -1,0 +1,83 @@
+package scenario
+
+import (
+	"fmt"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
+)
+
+// These are minutes after the measurement of the first limits.
+const (
+	finalOfferedAfter  = 5
+	finalRunningAfter  = 8
+	finalMeasuredAfter = 14
+)
+
+var finalOffer = regexp.MustCompile(`You can lower it to (\d+m)\.`)
+
+// followFinalLimits runs the command for each final limit, and compares that limit with the need at the step.
+func (r trial) followFinalLimits(t *testing.T, since int, steps appliedFixes) {
+	r.awaitMinute(since + finalOfferedAfter)
+
+	finalOf := map[*appliedFix]*appliedFix{}
+	var finals appliedFixes
+	t.Run("the commands for the final limits work", func(t *testing.T) {
+		for _, step := range steps {
+			show := must(r.Shell(ctx, r.dir, step.group.pluginCommand("show", step.app)))(t)
+			if offer := finalOffer.FindStringSubmatch(show); offer != nil {
+				finalOf[step] = &appliedFix{group: step.group, app: step.app, listed: listedRow{setTo: offer[1]}}
+				finals = append(finals, finalOf[step])
+			}
+		}
+
+		require.NotEmpty(t, finals, "no workload got a final limit")
+		r.applyCommands(t, finals)
+	})
+
+	r.saveAnswers(t, since+finalRunningAfter)
+	t.Run("the pods run at their final limits", func(t *testing.T) { r.traceCPU(t, finals, since+finalMeasuredAfter) })
+	t.Run("the final limits fit", func(t *testing.T) { r.checkFinalLimits(t, steps, finalOf) })
+}
+
+// checkFinalLimits reports every workload. A workload without a final limit ends with its first limit.
+func (r trial) checkFinalLimits(t *testing.T, steps appliedFixes, finalOf map[*appliedFix]*appliedFix) {
+	const (
+		maxMeanSize, maxSize = 1.4, 2.0
+		maxThrottledPercent  = 2.0
+		smallCores           = 0.05
+	)
+
+	var rows [][]string
+	var sized appliedFixes
+	for _, step := range steps {
+		final := finalOf[step]
+		if final == nil || final.trace == nil || step.trace == nil {
+			rows = append(rows, []string{step.app.Name, step.listed.setTo, "none", "", ""})
+			continue
+		}
+
+		atNeed := &appliedFix{app: step.app, listed: final.listed, trace: step.trace}
+		sized = append(sized, atNeed)
+		size, _ := atNeed.size()
+		if size*step.trace.neededCores() > smallCores {
+			assert.LessOrEqual(t, size, maxSize, step.app.Name)
+		}
+
+		throttled := final.trace.throttledPercent()
+		assert.LessOrEqual(t, throttled, maxThrottledPercent, step.app.Name)
+		step.group.checkQuietSince(t, final.replacedAt)
+		rows = append(rows, []string{step.app.Name, step.listed.setTo, final.listed.setTo, fmt.Sprintf("%.2f", size), fmt.Sprintf("%.1f%%", throttled)})
+	}
+
+	assert.LessOrEqual(t, sized.meanSize(), maxMeanSize)
+	rows = append(rows, []string{"geometric mean", "", "", fmt.Sprintf("%.2f", sized.meanSize()), ""})
+
+	table := markdown.Table([]string{"workload", "first limit", "final limit", "times the need", "throttled afterward"}, rows)
+	r.save(t, "final.md", table)
+	note(t, "the final limits:\n%s", table)
+}

@@ -1,0 +1,88 @@
+package verdict_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
+)
+
+// steppedWorkload returns a finding whose limit of 200m has just been raised to its step of 650m.
+func steppedWorkload() *v1alpha1.WorkloadWhisper {
+	harmed := withEvidence(asStep(needing(0.65, using(0.1, delayedReplica("old", 0.2, 0.9)))), func(o *v1alpha1.Observation) {
+		o.Evidence.Requests.PerSecond = 40
+	})
+	return decideInTurn(nil, noon, [][]verdict.Replica{{harmed}, {delayedReplica("new", 0.65, 0)}})
+}
+
+// measureAt returns the finding after a measurement without throttling, some minutes after the step.
+func measureAt(w *v1alpha1.WorkloadWhisper, minute int, cores, perSecond, neededCores float64) *v1alpha1.WorkloadWhisper {
+	effect := &verdict.Effect{Seconds: 600, Need: verdict.Need{Cores: neededCores, Seconds: 330}}
+	effect.LimitCores = cores
+	effect.ThrottlePercentage = new(0.0)
+	effect.RequestsPerSecond = &perSecond
+	effect.CPUUsageCores = new(perSecond / 400)
+
+	in := verdict.Input{Previous: w, Replicas: []verdict.Replica{delayedReplica("new", cores, 0)}, Effect: effect, Now: noon.Add(time.Duration(15+minute) * time.Minute)}
+	w, _ = workload.Next(web, in, workload.Template{CPULimitCores: &cores})
+	return w
+}
+
+func TestAMeasuredNeedReplacesTheStep(t *testing.T) {
+	w := measureAt(steppedWorkload(), 5, 0.65, 40, 0.29)
+	assert.Empty(t, w.Status.Columns.SetTo)
+	assert.Contains(t, summarize(w).Result(), "This limit is a step. The final limit needs ten minutes under a load like the peak's.")
+
+	w = measureAt(w, 11, 0.65, 40, 0.29)
+	s := summarize(w)
+	assert.Equal(t, []string{"350m", "350m"}, []string{w.Status.Columns.SetTo, s.Columns().SetTo})
+	assert.Equal(t, "The CPU limit of container app is enough (now 650m). You can lower it to 350m.", s.Headline())
+	assert.Contains(t, s.Patch, "cpu: 350m")
+	require.NotNil(t, s.ShortAnswer().Action)
+	assert.Contains(t, s.ShortAnswer().Action.Command, "--limits=cpu=350m")
+	assert.Contains(t, s.ShortAnswer().Action.Reason, "650m is safe to keep")
+
+	for _, minute := range []int{20, 35, 300} {
+		w = measureAt(w, minute, 0.35, 40, 0.29)
+		s = summarize(w)
+		assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
+		assert.Empty(t, w.Status.Columns.SetTo+s.SetTo+s.Patch)
+		assert.NotContains(t, strings.Join(s.Result(), " "), "is below")
+	}
+	assert.Equal(t, "The CPU limit of container app is enough (now 350m).", s.Headline())
+	assert.InDelta(t, 0.35, verdict.LastFinalLimit(w.Status.Changes), 1e-9)
+}
+
+func TestAFinalLimitNeedsThePeakLoad(t *testing.T) {
+	w := measureAt(steppedWorkload(), 11, 0.65, 12, 0.25)
+	w = measureAt(w, 120, 0.65, 12, 0.25)
+	assert.Empty(t, w.Status.Columns.SetTo)
+	assert.Contains(t, summarize(w).Result(),
+		"This limit is a step. The final limit needs a load like the peak's. Each pod served 40.0 requests per second then, and serves 12.0 now.")
+
+	w = measureAt(w, 180, 0.65, 39, 0.29)
+	assert.Equal(t, "350m", w.Status.Columns.SetTo, "the peak has returned")
+}
+
+func TestAFinalLimitUndoesOnlyOurOwnMargin(t *testing.T) {
+	predicted := needing(0.65, using(0.1, delayedReplica("old", 0.2, 0.9)))
+	raised := func(from verdict.Replica, to float64) *v1alpha1.WorkloadWhisper {
+		return decideInTurn(nil, noon, [][]verdict.Replica{{from}, {delayedReplica("new", to, 0)}})
+	}
+
+	for name, w := range map[string]*v1alpha1.WorkloadWhisper{
+		"the need is within the harmful limit": measureAt(steppedWorkload(), 11, 0.65, 40, 0.2),
+		"the step fits":                        measureAt(steppedWorkload(), 11, 0.65, 40, 0.52),
+		"the owner chose more than the step":   measureAt(raised(asStep(predicted), 2), 11, 2, 40, 0.29),
+		"the recommendation was no step":       measureAt(raised(predicted, 0.65), 11, 0.65, 40, 0.29),
+	} {
+		assert.Empty(t, w.Status.Columns.SetTo, name)
+		assert.Contains(t, summarize(w).Headline(), "is enough", name)
+	}
+}
