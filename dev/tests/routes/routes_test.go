@@ -172,11 +172,14 @@ func kindsOfHarm() map[string]kindOfHarm {
 	}
 	all["awaited work above a low threshold"] = kindOfHarm{
 		before: load{judge: queuesBriefly, maxDelay: 20 * time.Millisecond},
-		want:   answer{"queued ~30ms", "The queue time, including any background work, went from about 30 ms to 0 ms."},
+		want:   answer{"latency ~30ms", "The queue time, including any background work, went from about 30 ms to 0 ms."},
 	}.coveredBy("app")
 
 	all["awaited rare requests"] = all["rare requests"].coveredBy("app")
-	all["awaited queued work"] = all["queued work"].coveredBy("app,logs")
+	all["awaited queued work"] = kindOfHarm{
+		before: load{judge: queuesWork},
+		want:   answer{"latency ~2.0s", all["queued work"].want.result},
+	}.coveredBy("app,logs")
 	all["awaited saturation"] = all["saturation"].coveredBy("true")
 
 	return all
