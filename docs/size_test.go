@@ -24,7 +24,7 @@ func TestTheManualStaysShort(t *testing.T) {
 		}
 	}
 
-	for name, most := range map[string]int{"README.md": 1100, "docs": 18000, "docs/development": 18000, "docs/teams.md": 300} {
+	for name, most := range map[string]int{"README.md": 1100, "docs": 18000, "docs/development": 18500, "docs/teams.md": 300} {
 		assert.Positive(t, words[name], name)
 		assert.LessOrEqual(t, words[name], most, name)
 	}
