@@ -109,9 +109,10 @@ func (w weeks) keepMissing(c finding.Container, previous knownWeek, now time.Tim
 func (w weeks) take(c container, m *measurements, previous knownWeek, now time.Time) {
 	isKnown := previous.Week != nil && !previous.IsUnknown
 	lacksNeed := m.NeededCPULimitCores == nil && m.CPULimitCores != nil && !m.budgetOff && !m.inherits
+	hasOtherLimit := isKnown && !event.SameLimit(value(previous.Evidence.CPULimitCores), value(m.CPULimitCores))
 
 	switch {
-	case lacksNeed:
+	case lacksNeed && !hasOtherLimit:
 	case m.detailed && isKnown:
 		w[c.key()] = knownWeek{m.week(c.kind, now), previous.since}
 	case m.detailed:

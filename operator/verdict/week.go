@@ -171,7 +171,7 @@ func (s state) awaitsMeasurement() bool {
 		return true
 	}
 
-	return c != nil && c.MeasuredPercentage == nil && (s.isIdle() || s.Now.Sub(c.ObservedAt.Time) < finalAfter)
+	return c != nil && c.MeasuredPercentage == nil && (s.awaitsNextRun() || s.Now.Sub(c.ObservedAt.Time) < finalAfter)
 }
 
 // hasOtherBudget reports whether a need is not for the workload's budget. The exporters apply a budget only while a

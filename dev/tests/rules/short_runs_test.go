@@ -35,7 +35,7 @@ func TestCronJobWithTheIntervalOfTheRules(t *testing.T) {
 			}
 			l := s.play(t)
 			require.True(t, l[30].isTooLow)
-			l.holds(t, 10, 30, "LimitUntold info 1100m")
+			l.holds(t, 10, 30, "LimitTooLow info 1100m")
 		})
 	}
 }
