@@ -119,7 +119,8 @@ func compareTexts(c v1alpha1.WorkloadChange, subject, before, after string) stri
 func compareHarm(c v1alpha1.WorkloadChange) []string {
 	times := []string{compareDelays(c), compareDrops(c), compareLatency(c), compareQueues(c)}
 	hadOtherImpact := c.Before.DroppedDatagramsPerSecond > 0 || showsQueue(c.Before)
-	if hadOtherImpact && !hadNotableDelay(c.Before) {
+	queueWasTheDelay := showsQueue(c.Before) && ptr.Deref(harm.QueueOf(c.Before).Estimate(), 0) > ptr.Deref(c.Before.DelaySeconds, 0)
+	if queueWasTheDelay || (hadOtherImpact && !hadNotableDelay(c.Before)) {
 		times = []string{compareDrops(c), compareQueues(c), compareDelays(c), compareLatency(c)}
 	}
 

@@ -16,6 +16,8 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
+	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
 
 func amounts(quantity string) corev1.ResourceList {
@@ -96,7 +98,8 @@ func TestPrintedCommands(t *testing.T) {
 	t.Run("a workload's template", func(t *testing.T) {
 		web := deploymentIn(ns)
 		require.NoError(t, b.api.Create(t.Context(), web))
-		b.tooLow(t, ns, "Deployment", 1.2)
+		id := workload.ID{Namespace: ns, Kind: "Deployment", Name: "web", Container: "app"}
+		operatortest.StoreWeek(t, b.newStore(t), id, v1alpha1.LimitTooLow, v1alpha1.WorkloadEvidence{CPULimitCores: new(0.5), NeededCPULimitCores: new(1.2)})
 		w := &v1alpha1.WorkloadWhisper{}
 		require.NoError(t, b.api.Get(t.Context(), client.ObjectKey{Namespace: ns, Name: "deployment.web.app"}, w))
 		require.Len(t, w.OwnerReferences, 1)

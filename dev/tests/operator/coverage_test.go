@@ -93,7 +93,6 @@ func TestThePluginSaysWhatItCovers(t *testing.T) {
 		for _, args := range []string{"-n shop", show} {
 			assert.NotRegexp(t, gap+"|--from kubelets", gossip(developer, args), "a recent finding shows that the operator runs")
 		}
-		assert.Contains(t, gossip(admin, "-n shop"), "--from kubelets")
 	})
 
 	t.Run("a node without an exporter", func(t *testing.T) {

@@ -1,10 +1,8 @@
 package operator
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
-	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -15,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -25,8 +22,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/history"
 	"github.com/kernel-gossip/kernel-gossip/event"
-	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
-	polled "github.com/kernel-gossip/kernel-gossip/operator/prometheus"
 	"github.com/kernel-gossip/kernel-gossip/operator/resize"
 )
 
@@ -83,20 +78,6 @@ func sharingRecord(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(record)
 }
 
-// storeWeeks polls Prometheus once.
-func (b *bed) storeWeeks(t *testing.T, url string, now time.Time) {
-	t.Helper()
-	prom, err := polled.NewClient(url, "")
-	require.NoError(t, err)
-	poller := polled.New(polled.Options{
-		Client:     prom,
-		Registerer: prometheus.NewRegistry(), Logger: slog.New(slog.NewTextHandler(t.Output(), nil)), Now: func() time.Time { return now },
-		Workloads: func(context.Context) ([]*v1alpha1.WorkloadWhisper, error) { return nil, nil },
-		Alerts:    func(context.Context, []polled.Alert) error { return nil },
-	})
-	operatortest.Poll(t, poller, b.newStore(t))
-}
-
 // A pod-level limit gets one recommended limit in every view, and its containers get none.
 func TestPodLevelLimit(t *testing.T) {
 	t.Parallel()
@@ -122,7 +103,7 @@ func TestPodLevelLimit(t *testing.T) {
 	})
 	exporter.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "127.0.0.1", PodIPs: []corev1.PodIP{{IP: "127.0.0.1"}}}
 	require.NoError(t, b.api.Status().Update(t.Context(), exporter))
-	o := b.start(t, "--exporter.namespace=exporters", "--resize.enabled").as(b.exporterToken(t))
+	o := b.start(t, "--exporter.namespace=exporters", "--resize.enabled", "--prometheus.url="+sharingMetrics(t, now)).as(b.exporterToken(t))
 	plugin := build(t, "cmd/kubectl-gossip")
 	gossip := func(args ...string) string {
 		out, err := exec.CommandContext(t.Context(), plugin, append(args, "-n", ns, "--kubeconfig", b.server.Kubeconfig())...).CombinedOutput()
@@ -132,15 +113,15 @@ func TestPodLevelLimit(t *testing.T) {
 	}
 	const victim = "Container log is a victim. It is throttled because container app uses most of the pod-level CPU limit"
 
-	// The pod's finding comes first, with the pod's own value.
+	// The pod needs 750m, but the week needed 1100m.
 	e := predicted(pod)
 	e.ContainerName, e.WorkloadKind, e.WorkloadName, e.ThrottlePercentage = "", "Deployment", "web", 80
 	e.CPULimit, e.CPURequest, e.PodLimit = new(0.15), new(0.02), &event.PodLimit{Busiest: "app", Victims: []string{"log"}}
 	o.send(t, e)
 	assert.Contains(t, b.await(t, ns, sharingPod+"-kw", soon, active).Spec.Insights, victim)
-	assert.Contains(t, gossip("show", "deployment/web"), "You can set the pod-level CPU limit to 750m (now 150m).")
+	whisper := b.await(t, ns, sharingPod+"-kw", soon, func(w *v1alpha1.KernelWhisper) bool { return w.Status.Columns.SetTo == "1100m" })
+	b.awaitWorkload(t, ns, "pod-level.deployment.web", func(w *v1alpha1.WorkloadWhisper) bool { return w.Status.Columns.Throttled != "" })
 
-	b.storeWeeks(t, sharingMetrics(t, now), now)
 	findings := &v1alpha1.WorkloadWhisperList{}
 	require.NoError(t, b.api.List(t.Context(), findings))
 	require.Len(t, findings.Items, 1, "the containers get no findings")
@@ -148,7 +129,6 @@ func TestPodLevelLimit(t *testing.T) {
 	require.Len(t, findings.Items[0].Status.Recommendations, 1)
 	command := findings.Items[0].Status.Recommendations[0].Command
 	require.NotEmpty(t, command, findings.Items[0].Status.Recommendations[0].Reason)
-	whisper := b.await(t, ns, sharingPod+"-kw", soon, func(w *v1alpha1.KernelWhisper) bool { return w.Status.Columns.SetTo == "1100m" })
 
 	o.send(t, event.ContainerRestart{
 		Head:     event.Head{Type: event.TypeContainerRestart, Namespace: ns, PodName: sharingPod, PodUID: string(pod.UID), ContainerName: "log", WorkloadKind: "Deployment", WorkloadName: "web", Timestamp: now},

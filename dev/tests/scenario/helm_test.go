@@ -74,7 +74,6 @@ func (e *env) helmInstall(t T) {
 func (e *env) shortenIntervals(t T) {
 	values := string(must(os.ReadFile(filepath.Join(e.chartDir(), "values.yaml")))(t))
 	values = replaceOnce(t, values, "interval: 15s", "interval: 5s")
-	values = replaceOnce(t, values, "72h\"].\n  extraArgs: []", "72h\"].\n  extraArgs: [--prometheus.window=5m]")
 	must(e.WriteFile("chart/values.yaml", values))(t)
 
 	for _, file := range must(fs.Glob(os.DirFS(e.chartDir()), "files/*rules/*.yaml"))(t) {

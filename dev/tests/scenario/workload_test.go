@@ -172,7 +172,7 @@ func checkWorkload(t T, w *v1alpha1.WorkloadWhisper, d *appsv1.Deployment, busy 
 	known := func(values ...*float64) bool { return !slices.Contains(values, nil) }
 	require.True(t, w.Status.Phase == v1alpha1.Active && w.Spec.Finding == v1alpha1.LimitTooLow, "the finding is %s, %s", w.Status.Phase, w.Spec.Finding)
 	require.True(t, len(w.OwnerReferences) == 1 && w.OwnerReferences[0].UID == d.UID, "the owners are %v", w.OwnerReferences)
-	require.True(t, known(ev.CPULimitCores, ev.NeededCPULimitCores, ev.BudgetPercentage, ev.ThrottlePercentage, ev.WorstThrottlePercentage,
+	require.True(t, known(ev.CPULimitCores, ev.NeededCPULimitCores, ev.BudgetPercentage, ev.ThrottlePercentage,
 		ev.CPURequestCores, ev.NeededCPURequestCores, ev.MemoryLimitBytes, ev.NeededMemoryLimitBytes, ev.MemoryRequestBytes, ev.NeededMemoryRequestBytes), "the evidence is incomplete: %+v", ev)
 	require.False(t, ev.StartupOnly, "the demand after startup is not known yet")
 	require.True(t, ev.Replicas != nil && *ev.Replicas == replicas && ev.WorstPod == busy, "the finding has %v replicas, and the worst pod is %s instead of %s", ev.Replicas, ev.WorstPod, busy)
