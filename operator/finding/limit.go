@@ -3,6 +3,7 @@ package finding
 import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
+	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
 	"github.com/kernel-gossip/kernel-gossip/operator/advice"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
@@ -65,6 +66,11 @@ func ShareLimit(w *v1alpha1.KernelWhisper, of *v1alpha1.WorkloadWhisper) bool {
 	decision, isDecided := of.Status.Decision()
 	isTrusted := of.Status.Reporter != "" || w.Status.Reporter == ""
 	if !isDecided || !isTrusted || decision.Cores() <= *advice.OfWhisper(w).CPULimit() || decision.String() == w.Status.Columns.SetTo {
+		return false
+	}
+
+	own, _ := advice.OfWhisper(w).OwnLimit()
+	if isAhead := own.Cores() > limit.NewEstimateFactor*decision.Cores(); isAhead { // The workload's finding will follow.
 		return false
 	}
 

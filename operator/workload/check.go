@@ -62,7 +62,7 @@ func (x *site) check(planner *change.Planner, plan change.Plan, at position) off
 		o.Notes = nil // They are about the rollout.
 		o.guaranteed = nil
 		o.resize = resize
-		o.resize.Warnings = append(resize.Warnings, "The command changes only one pod. To change all pods, you need the permission to "+o.Lacks+".")
+		o.resize.Warnings = append(o.resize.Warnings, "The command changes only one pod. To change all pods, you need the permission to "+o.Lacks+".")
 	}
 	return o
 }

@@ -137,7 +137,7 @@ func TestController(t *testing.T) {
 		}
 		all("2000m")
 		assert.Eventually(t, func() bool {
-			return strings.Count(b.kubectl(t, "get", "events", "-n", ns), "set it to 2000m") == len(pods)
+			return strings.Count(b.kubectl(t, "get", "events", "-n", ns, "--field-selector=involvedObject.kind=Pod"), "set it to 2000m") == len(pods)
 		}, soon, 100*time.Millisecond, "an Event on each pod")
 		o.stop(t)
 	})
