@@ -5,9 +5,9 @@ package finding
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -493,17 +493,21 @@ func News(before, after *v1alpha1.KernelWhisper) bool {
 		return before.Spec.Severity != after.Spec.Severity || was.Group != is.Group || was.Culprit != is.Culprit
 	}
 
-	return before.Spec.Severity != after.Spec.Severity ||
-		!slices.EqualFunc(before.Spec.Insights, after.Spec.Insights, sameWords)
+	return before.Spec.Severity != after.Spec.Severity || hasOtherCause(before, after)
 }
 
-// sameWords reports whether two insights differ only in their numbers, which change every few
-// seconds.
-func sameWords(a, b string) bool {
-	isPartOfNumber := func(r rune) bool { return strings.ContainsRune("0123456789.", r) }
-	withoutNumbers := func(s string) string { return strings.Join(strings.FieldsFunc(s, isPartOfNumber), "#") }
+// hasOtherCause ignores the sizes of the values, which change every few seconds.
+func hasOtherCause(a, b *v1alpha1.KernelWhisper) bool {
+	sameAction := func(x, y v1alpha1.Recommendation) bool { return x.Action == y.Action }
+	bothOccur := func(x, y float64) bool { return (x > 0) == (y > 0) }
+	was := ptr.Deref(a.Spec.Evidence.Process, v1alpha1.Process{})
+	is := ptr.Deref(b.Spec.Evidence.Process, v1alpha1.Process{})
 
-	return withoutNumbers(a) == withoutNumbers(b)
+	otherAdvice := !slices.EqualFunc(a.Status.Recommendations, b.Status.Recommendations, sameAction)
+	otherFacts := len(a.Spec.Insights) != len(b.Spec.Insights) || harm.TypeOf(a.Status.Impact) != harm.TypeOf(b.Status.Impact)
+	otherEvents := a.Spec.SignalType == event.TypeSecurityEvent && !maps.EqualFunc(a.Spec.Evidence.Values, b.Spec.Evidence.Values, bothOccur)
+
+	return otherAdvice || otherFacts || otherEvents || was.Event != is.Event || was.Binary != is.Binary
 }
 
 // Verified reports whether the finding is based on a report from a verified sender. Unverified senders may

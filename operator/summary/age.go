@@ -2,7 +2,6 @@ package summary
 
 import (
 	"math"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,23 +29,15 @@ func (w window) String() string {
 	if w.isRecent() {
 		return "in " + printable.LastSpan(w.seconds)
 	}
-	return "over " + w.describeEnded()
+	return "over " + printable.Span(w.seconds) + " ending " + duration.HumanDuration(time.Since(w.end.Time)) + " ago"
 }
 
-func (w window) describeEnded() string {
-	return printable.Span(w.seconds) + " ending " + duration.HumanDuration(time.Since(w.end.Time)) + " ago"
-}
-
-// dateInsights returns a copy of stored insights. If the window is no longer recent, the copy says when it ended.
+// dateInsights returns a copy of stored insights. If the window is no longer recent, the copy begins with its age.
 // The copy omits the fix to try first, which has its own place in the answer.
 func (w window) dateInsights(stored []string) []string {
 	dated := cheaper.WithoutFixInsight(stored)
-	if w.isRecent() {
-		return dated
-	}
-
-	for i, text := range dated {
-		dated[i] = strings.ReplaceAll(text, printable.LastSpan(w.seconds), w.describeEnded())
+	if w.seconds > 0 && !w.isRecent() && len(dated) > 0 {
+		dated[0] = "Reported " + duration.HumanDuration(time.Since(w.end.Time)) + " ago: " + dated[0]
 	}
 	return dated
 }

@@ -31,7 +31,7 @@ func TestAnOldWindowSaysWhenItEnded(t *testing.T) {
 		k.Spec.Evidence.Values = map[string]float64{"window_seconds": 66.2}
 		k.Spec.Insights = []string{"In the last 67 seconds, the pod waited"}
 		k.Status.LastSeen = ago(time.Hour)
-		assert.Equal(t, []string{"In 67 seconds ending 60m ago, the pod waited"}, PodInsights(k))
+		assert.Equal(t, []string{"Reported 60m ago: In the last 67 seconds, the pod waited"}, PodInsights(k))
 	})
 }
 

@@ -25,8 +25,13 @@ func Next(id ID, in verdict.Input, t Template) (*v1alpha1.WorkloadWhisper, *v1al
 	in.Now = in.Now.Truncate(time.Second) // Stored times have no fractions.
 	in.Workload = id.Ref()
 	in.Cluster = t.cluster()
-	if in.Replicas == nil && t.read != nil {
-		in.Replicas = verdict.ReplicasOf(t.read.Replicas.Pods)
+	if t.read != nil {
+		listed := t.read.Replicas.Pods
+		if in.Replicas == nil {
+			in.Replicas = verdict.ReplicasOf(listed)
+		}
+		readAlone := max(0, len(in.Replicas)-len(listed))
+		in.Cluster.UnreadPods = max(0, in.Cluster.UnreadPods-int64(readAlone))
 	}
 
 	stored := verdict.WithoutFutureTimes(in.Previous, in.Now)

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 )
 
@@ -273,4 +274,17 @@ func TestEnough(t *testing.T) {
 	} {
 		assert.Equal(t, c.want, Enough(v1alpha1.WorkloadChange{MeasuredPercentage: c.percent, MeasuredStopSeconds: c.stop}), name)
 	}
+}
+
+func TestAPodBeyondTheListCountsOnce(t *testing.T) {
+	listed := []podtemplate.Pod{{Name: "web-0", LimitCores: 0.5}}
+	cluster := podtemplate.Workload{Replicas: podtemplate.Replicas{Pods: listed}}
+	cluster.Rollout.Replicas = 600
+
+	p := low(t)
+	in := verdict.Input{Week: &verdict.Week{ReadAt: noon(), Evidence: p.Evidence, CostlyCores: 0.5}, Now: noon()}
+	in.Replicas = verdict.ReplicasOf(append(listed, podtemplate.Pod{Name: "web-599", LimitCores: 0.5}))
+	w, _ := Next(p.ID, in, TemplateOf(cluster))
+
+	assert.Equal(t, new(int64(600)), w.Spec.Evidence.Replicas)
 }
