@@ -1,6 +1,8 @@
 package finding
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
@@ -81,10 +83,12 @@ func ShareLimit(w *v1alpha1.KernelWhisper, of *v1alpha1.WorkloadWhisper) bool {
 }
 
 // LimitedIn is like ContainerIn, but the result ok is false if the finding has no effect on a workload's answer.
-func LimitedIn(whisper any) (_ Container, ok bool) {
+func LimitedIn(whisper metav1.Object) (_ Container, ok bool) {
 	w, isAboutPod := whisper.(*v1alpha1.KernelWhisper)
-	if isAboutPod && (w.Ref().IsPod() || w.Spec.SignalType != event.TypeCPUThrottle && w.Spec.SignalType != event.TypeContainerRestart) {
-		return Container{}, false
+	if !isAboutPod {
+		return ContainerIn(whisper), true
 	}
-	return ContainerIn(whisper), true
+
+	isAboutLimit := w.Spec.SignalType == event.TypeCPUThrottle || w.Spec.SignalType == event.TypeContainerRestart
+	return ContainerIn(w), isAboutLimit && !w.Ref().IsPod()
 }

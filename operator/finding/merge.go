@@ -505,7 +505,8 @@ func hasOtherCause(a, b *v1alpha1.KernelWhisper) bool {
 
 	otherAdvice := !slices.EqualFunc(a.Status.Recommendations, b.Status.Recommendations, sameAction)
 	otherFacts := len(a.Spec.Insights) != len(b.Spec.Insights) || harm.TypeOf(a.Status.Impact) != harm.TypeOf(b.Status.Impact)
-	otherEvents := a.Spec.SignalType == event.TypeSecurityEvent && !maps.EqualFunc(a.Spec.Evidence.Values, b.Spec.Evidence.Values, bothOccur)
+	countsEvents := a.Spec.SignalType == event.TypeSecurityEvent || a.Spec.SignalType == event.TypeNetworkIssue
+	otherEvents := countsEvents && !maps.EqualFunc(a.Spec.Evidence.Values, b.Spec.Evidence.Values, bothOccur)
 
 	return otherAdvice || otherFacts || otherEvents || was.Event != is.Event || was.Binary != is.Binary
 }

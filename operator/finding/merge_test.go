@@ -34,8 +34,14 @@ func TestNewsIgnoresChangedNumbers(t *testing.T) {
 	w := func(insights ...string) *v1alpha1.KernelWhisper {
 		return &v1alpha1.KernelWhisper{Spec: v1alpha1.KernelWhisperSpec{Insights: insights}}
 	}
-	assert.False(t, News(w("Network issue: rx drops 41"), w("Network issue: rx drops 42.5")))
-	assert.True(t, News(w("Network issue: rx drops 41"), w("Network issue: tx drops 41")))
+	dropping := func(rx, tx float64) *v1alpha1.KernelWhisper {
+		k := w("Network issue")
+		k.Spec.SignalType = "network_issue"
+		k.Spec.Evidence.Values = map[string]float64{"rx_drops": rx, "tx_drops": tx}
+		return k
+	}
+	assert.False(t, News(dropping(41, 0), dropping(42.5, 0)))
+	assert.True(t, News(dropping(41, 0), dropping(0, 41)))
 	assert.True(t, News(w("a 1"), w("a 1", "b")))
 	other := w("a 1")
 	other.Spec.Severity = "critical"

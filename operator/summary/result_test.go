@@ -71,10 +71,10 @@ func TestResultBeginsWithTheReportedHarm(t *testing.T) {
 		"The queue time, including any background work, went from about 1 s to 0 ms.": {
 			Before: values{SlowestRequestsSeconds: new(0.671), DelaySeconds: new(0.004), QueueSeconds: new(1.2)}, After: longPoll,
 		},
-		"The latency that the CPU limit adds went from 74 ms to 0 ms.": {
+		"The queue time, including any background work, went from about 6 s to 0 ms.": {
 			Before: values{DelaySeconds: new(0.074), QueueSeconds: new(6.0)}, After: longPoll,
 		},
-		"The latency that the CPU limit adds went from at least 45 ms to 0 ms.": {
+		"The queue time, including any background work, went from about 300 ms to 0 ms.": {
 			Before: values{DelaySeconds: new(0.045), DelayIsLowerBound: true, QueueSeconds: new(0.3)}, After: longPoll,
 		},
 		"The loss of datagrams was 150 per second before the change, and is unknown at the new limit.": {

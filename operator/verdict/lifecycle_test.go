@@ -48,6 +48,12 @@ func annotate(w *world, o client.Object, budget string) {
 
 func budget(value string) func(*world) { return func(w *world) { annotate(w, w.object(), value) } }
 
+// optIn waits for the next report, because the modeled exporter does not read the annotation.
+func optIn(w *world) {
+	budget("1%")(w)
+	w.pass(5 * time.Minute)
+}
+
 func namespaceBudget(value string) func(*world) {
 	return func(w *world) { annotate(w, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}, value) }
 }
@@ -93,7 +99,7 @@ func TestLifeCycles(t *testing.T) {
 		{"resized twice, then replaced", recurring, []step{{resize(0.4), "400m to 1100m"}, {resize(1.1), onlyResized}, {rollOut(0.2), throttled}}},
 		{"resized, then without pods", recurring, []step{{resize(1.1), onlyResized}, {removePods, throttled}, {wait(time.Hour), throttled}, {editTemplate(1.1), fixed}}},
 		{"resized without a template to change", runs, []step{{resize(1.1), fixed}}},
-		{"opted out", recurring + " Job", []step{{budget("off"), ended}, {budget("1%"), throttled}}},
+		{"opted out", recurring + " Job", []step{{budget("off"), ended}, {optIn, throttled}}},
 		{"namespace opted out", recurring + " " + runs, []step{{namespaceBudget("off"), ended}, {rollOut(0.2), ended}}},
 		{"opted out between runs", "CronJob", []step{{finish, throttled}, {budget("off"), ended}, {startPod, ended}}},
 		{"scaled to zero", recurring, []step{{removePods, throttled}, {wait(48 * time.Hour), throttled}, {startPod, throttled}}},
