@@ -111,18 +111,20 @@ func (f *fleet) runReplica(server *modeled.Server, r replicas) {
 			}
 			snapshot = server.Serve(load)
 			if second%10 == 9 {
-				f.events = append(f.events, engine.Observe(snapshot)...)
+				f.events = append(f.events, engine.Observe(withNeed(snapshot))...)
 			}
 		}
-		f.scrape(snapshot.Containers[0], minute+1)
+		f.scrape(withNeed(snapshot).Containers[0], minute+1)
 	}
 }
 
 var isFleetMetric = regexp.MustCompile(`^kernel_gossip_(container_|cpu_|requests_|harm)`).MatchString
 
-func (f *fleet) scrape(c sampler.Container, minute int) {
-	// The model has no demand, from which the exporter would recommend a limit.
+// withNeed adds a recommended limit, because the model has no demand from which the exporter could compute one.
+func withNeed(snapshot *sampler.Snapshot) *sampler.Snapshot {
 	const neededCores = 1.1
+
+	c := snapshot.Containers[0]
 	c.Needed = &sampler.LimitNeeded{Recommended: neededCores, Phases: whatif.Phases{Running: neededCores}}
 	if cores, _ := c.LimitCores(); c.Verdict != nil && cores < neededCores {
 		verdict := *c.Verdict
@@ -131,6 +133,12 @@ func (f *fleet) scrape(c sampler.Container, minute int) {
 		c.Verdict = &verdict
 	}
 
+	completed := *snapshot
+	completed.Containers = []sampler.Container{c}
+	return &completed
+}
+
+func (f *fleet) scrape(c sampler.Container, minute int) {
 	samples, err := f.scraper.Scrape(textparse.ParserOptions{}, time.Duration(minute)*time.Minute, c)
 	require.NoError(f.t, err)
 

@@ -67,6 +67,12 @@ func (c catalog) check(expr parser.Expr) (faults []string, all map[string]bool) 
 		}
 	}
 	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
+		if call, ok := node.(*parser.Call); ok && call.Func.Name == "label_replace" {
+			all[call.Args[1].(*parser.StringLiteral).Val] = true
+		}
+		return nil
+	})
+	parser.Inspect(expr, func(node parser.Node, _ []parser.Node) error {
 		var named []string
 		switch n := node.(type) {
 		case *parser.AggregateExpr:
