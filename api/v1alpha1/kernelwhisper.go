@@ -711,6 +711,8 @@ type Recommendation struct {
 	//
 	// +kubebuilder:validation:MaxLength=4096
 	Warnings string `json:"warnings,omitempty"`
+	// Referral repeats one of the warnings if only kubectl gossip show can check the command, and so prints it.
+	Referral Text `json:"referral,omitempty"`
 	// StayGuaranteed is the other way to set the same limit. It is present if the recommendation keeps the
 	// request, and so makes a Guaranteed pod Burstable.
 	StayGuaranteed *StayGuaranteed `json:"stayGuaranteed,omitempty"`

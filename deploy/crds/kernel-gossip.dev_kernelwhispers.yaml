@@ -1705,6 +1705,11 @@ spec:
                       description: Reason explains the recommendation.
                       maxLength: 1024
                       type: string
+                    referral:
+                      description: Referral repeats one of the warnings if only kubectl
+                        gossip show can check the command, and so prints it.
+                      maxLength: 1024
+                      type: string
                     sourceCommand:
                       description: |-
                         SourceCommand finds the value in a checkout of the workload's source, such as a Helm chart. Its

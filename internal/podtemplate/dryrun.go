@@ -38,8 +38,6 @@ func (o Outcome) PermissionWarning() string {
 // DryRun submits changes to the API server together, and stores nothing.
 type DryRun func(...change.Change) Outcome
 
-const referral = ", so the command must be checked when you need it. To get it, run "
-
 // Check makes the dry run of a change of the given object. If d is nil, it refers an uncertain change to show.
 func (d DryRun) Check(p *change.Planner, c change.Change, object owner.Ref) Outcome {
 	if d != nil {
@@ -55,17 +53,7 @@ func (d DryRun) Check(p *change.Planner, c change.Change, object owner.Ref) Outc
 	if c.Container != "" {
 		words = append(words, "-c", c.Container)
 	}
-	return Outcome{Referral: why + referral + printable.Code(printable.Command(words...)) + "."}
-}
-
-// FindReferral returns the [Outcome.Referral] among a recommendation's warnings, or "".
-func FindReferral(warnings string) string {
-	for line := range strings.Lines(warnings) {
-		if strings.Contains(line, referral) {
-			return strings.TrimSpace(line)
-		}
-	}
-	return ""
+	return Outcome{Referral: why + ", so the command must be checked when you need it. To get it, run " + printable.Code(printable.Command(words...)) + "."}
 }
 
 // NotChecked returns the warning for a command that could not be checked.

@@ -73,6 +73,8 @@ func (r *Reader) rehearseResize(ctx context.Context, pod *corev1.Pod, c change.C
 type Resize struct {
 	Command, Effect string
 	Warnings        []string
+	// Referral is the only warning if it is set. See [Outcome.Referral].
+	Referral string
 	// Denied reports that the user may not run the command.
 	Denied bool
 }
@@ -89,7 +91,7 @@ func (p Resizable) Check(plan change.Plan) Resize {
 
 	outcome := p.dryRun.Check(p.Planner, plan.Change, owner.NewRef(p.Pod.Namespace, "Pod", p.Pod.Name))
 	if why := cmp.Or(outcome.Rejection, outcome.Referral); why != "" {
-		return Resize{Warnings: []string{why}}
+		return Resize{Warnings: []string{why}, Referral: outcome.Referral}
 	}
 
 	how, warning := describeRestart(p.Pod, p.Container, plan.Resource)

@@ -44,6 +44,7 @@ func CheckResizeCommand(r *v1alpha1.Recommendation, pod podtemplate.Resizable) {
 
 	plan := pod.Limit(corev1.ResourceCPU, want.Millicores, change.Options{Exact: true})
 	resize := pod.Check(plan)
+	r.Referral = resize.Referral
 	if resize.Command == "" {
 		withholdCommand(r, resize.Warnings[0])
 		return

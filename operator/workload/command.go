@@ -58,6 +58,7 @@ func (x *site) completeRecommendation(r *v1alpha1.Recommendation, o offer) {
 		}
 	}
 
+	r.Referral = o.Referral
 	addWarnings(r, o.Notes, o.Obstacle, o.obstacle, o.Rejection, o.Referral, manualSteps, o.insteadOfResize, o.Warning,
 		x.cluster.Drift.MemoryWarning(o.Change), x.cluster.Rollout.Warning(), o.PermissionWarning(), o.Unchecked)
 }

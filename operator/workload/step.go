@@ -121,6 +121,7 @@ func (p WaitingPod) RecommendRequest(next int64) v1alpha1.Recommendation {
 		resize.Warnings = append(resize.Warnings, forAll.Warning)
 	}
 
+	r.Referral = resize.Referral
 	addWarnings(&r, nil, resize.Warnings...)
 	return r
 }

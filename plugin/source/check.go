@@ -75,7 +75,7 @@ func (w *Workload) clusterFor(stored []v1alpha1.Recommendation) (_ podtemplate.W
 	}
 
 	isUsable := func(r v1alpha1.Recommendation) bool {
-		return cmp.Or(r.Command, r.SourceCommand, podtemplate.FindReferral(r.Warnings)) != ""
+		return cmp.Or(r.Command, r.SourceCommand, r.Referral) != ""
 	}
 	if !slices.ContainsFunc(stored, isUsable) {
 		return cluster, false
@@ -96,9 +96,10 @@ func markUnchecked(all []v1alpha1.Recommendation, why error) []v1alpha1.Recommen
 	all = slices.Clone(all)
 	for i := range all {
 		r := &all[i]
-		if referral := podtemplate.FindReferral(r.Warnings); referral != "" { // It would send the user to show again.
-			r.Warnings = strings.Replace(r.Warnings, referral, change.Unchecked(why), 1)
-			r.Reason = strings.Replace(r.Reason, referral, change.Unchecked(why), 1)
+		if r.Referral != "" { // It would send the user to show again.
+			r.Warnings = strings.Replace(r.Warnings, r.Referral, change.Unchecked(why), 1)
+			r.Reason = strings.Replace(r.Reason, r.Referral, change.Unchecked(why), 1)
+			r.Referral = ""
 		}
 		if r.Command != "" && !errors.Is(why, podtemplate.ErrGone) { // Without its object, the command fails harmlessly.
 			finding.AddWarning(r, podtemplate.NotChecked(why))
@@ -111,7 +112,7 @@ func markUnchecked(all []v1alpha1.Recommendation, why error) []v1alpha1.Recommen
 func (r LiveReader) checkPodsLimit(ctx context.Context, w *Workload) {
 	k := w.AdvisedPod()
 	stored := v1alpha1.ForCPULimit(w.Recommendations)
-	if k == nil || stored == nil || cmp.Or(stored.Command, podtemplate.FindReferral(stored.Warnings)) == "" {
+	if k == nil || stored == nil || cmp.Or(stored.Command, stored.Referral) == "" {
 		return
 	}
 

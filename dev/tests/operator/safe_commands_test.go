@@ -28,7 +28,6 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/owner"
-	"github.com/kernel-gossip/kernel-gossip/internal/podtemplate"
 	"github.com/kernel-gossip/kernel-gossip/internal/testutil/operatortest"
 	"github.com/kernel-gossip/kernel-gossip/operator/finding"
 	"github.com/kernel-gossip/kernel-gossip/operator/summary"
@@ -393,7 +392,7 @@ func (c *trial) resize(o *process) bool {
 	assert.Empty(t, findings[0].Spec.Workload)
 	r := v1alpha1.ForCPULimit(findings[0].Status.Recommendations)
 	require.NotNil(t, r)
-	if podtemplate.FindReferral(r.Warnings) != "" {
+	if r.Referral != "" {
 		r = shown(t, c.bed.api, c.namespace, p.Name).Advice()
 	}
 	if r.Command == "" {
