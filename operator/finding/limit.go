@@ -71,12 +71,14 @@ func ShareLimit(w *v1alpha1.KernelWhisper, of *v1alpha1.WorkloadWhisper) bool {
 		return false
 	}
 
+	shared := *v1alpha1.ForCPULimit(of.Status.Recommendations)
 	own, _ := advice.OfWhisper(w).OwnLimit()
-	if isAhead := own.Cores() > limit.NewEstimateFactor*decision.Cores(); isAhead { // The workload's finding will follow.
+	isAhead := own.Cores() > limit.NewEstimateFactor*decision.Cores() && shared.CappedBy == ""
+	if isAhead { // The workload's finding will follow.
 		return false
 	}
 
-	w.Status.Recommendations = advice.ForReplicas(advice.OfWhisper(w), *v1alpha1.ForCPULimit(of.Status.Recommendations))
+	w.Status.Recommendations = advice.ForReplicas(advice.OfWhisper(w), shared)
 	setColumns(w)
 
 	return true

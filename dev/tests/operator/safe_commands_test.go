@@ -259,7 +259,7 @@ func (c *trial) advice() []v1alpha1.Recommendation {
 	r := c.resources(&c.before.Spec)
 	limit := r.Limits.Cpu().AsApproximateFloat64()
 	finding, need := v1alpha1.LimitTooLow, limit*(1.4+3*c.Float64())
-	if limit >= 2 && (c.oneIn(2) || c.running == nil) { // The finding of a running pod can prevent a lower limit.
+	if limit >= 2 && c.oneIn(2) {
 		finding, need = v1alpha1.LimitTooHigh, limit*(0.05+0.4*c.Float64())
 	}
 

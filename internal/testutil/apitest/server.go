@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -19,9 +20,12 @@ import (
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 )
 
-// Server keeps objects in memory, without the cost of tracking managed fields. It ignores field selectors.
+// Server keeps objects in memory, without the cost of tracking managed fields. It ignores field selectors, and is
+// safe for concurrent use.
 type Server struct {
 	client.Client
+
+	mu      sync.RWMutex
 	objects map[objectKey]client.Object
 }
 
@@ -31,10 +35,28 @@ type objectKey struct{ kind, namespace, name string }
 func NewServer() *Server { return &Server{objects: map[objectKey]client.Object{}} }
 
 // Put stores an object.
-func (s *Server) Put(o client.Object) { s.objects[keyOf(o)] = o }
+func (s *Server) Put(o client.Object) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.objects[keyOf(o)] = o
+}
 
 // Remove deletes an object.
-func (s *Server) Remove(o client.Object) { delete(s.objects, keyOf(o)) }
+func (s *Server) Remove(o client.Object) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	delete(s.objects, keyOf(o))
+}
+
+// find returns nil if there is no such object.
+func (s *Server) find(key objectKey) client.Object {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+
+	return s.objects[key]
+}
 
 func kindOf(o runtime.Object) string {
 	return cmp.Or(o.GetObjectKind().GroupVersionKind().Kind, reflect.TypeOf(o).Elem().Name())
@@ -52,6 +74,9 @@ func convert(from, to any) error {
 
 // Stored returns the objects of a type in a namespace, or in all namespaces ("").
 func Stored[T client.Object](s *Server, namespace string) (all []T) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+
 	for key, o := range s.objects {
 		if typed, ok := o.(T); ok && (namespace == "" || key.namespace == namespace) {
 			all = append(all, typed)
@@ -62,7 +87,7 @@ func Stored[T client.Object](s *Server, namespace string) (all []T) {
 }
 
 func (s *Server) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	stored := s.objects[objectKey{kindOf(into), key.Namespace, key.Name}]
+	stored := s.find(objectKey{kindOf(into), key.Namespace, key.Name})
 	if stored == nil {
 		return apierrors.NewNotFound(schema.GroupResource{Resource: kindOf(into)}, key.Name)
 	}
@@ -88,7 +113,7 @@ func (s *Server) Apply(_ context.Context, applied runtime.ApplyConfiguration, _ 
 	request := applied.(runtime.Unstructured)
 	next := &unstructured.Unstructured{Object: request.UnstructuredContent()}
 	old := &unstructured.Unstructured{}
-	if stored := s.objects[keyOf(next)]; stored != nil {
+	if stored := s.find(keyOf(next)); stored != nil {
 		if err := convert(stored, old); err != nil {
 			return err
 		}
@@ -106,9 +131,12 @@ func (s *Server) Apply(_ context.Context, applied runtime.ApplyConfiguration, _ 
 	if next.GetKind() == v1alpha1.WorkloadWhisperKind {
 		typed = &v1alpha1.WorkloadWhisper{}
 	}
-	s.objects[keyOf(next)] = typed
+	if err := convert(next, typed); err != nil {
+		return err
+	}
 
-	return convert(next, typed)
+	s.Put(typed)
+	return nil
 }
 
 func (s *Server) Status() client.SubResourceWriter { return statusWriter{api: s} }
