@@ -74,10 +74,12 @@ func TestCommandsAreSafe(t *testing.T) {
 				if c.policy != "" {
 					governed.Add(1)
 				}
-				if c.running != nil && c.resize(o) {
+				// The finding of a throttled pod would replace the advice to lower the limit.
+				isTooHigh := c.resources(&c.before.Spec).Limits.Cpu().Value() >= 2 && c.oneIn(2)
+				if c.running != nil && !isTooHigh && c.resize(o) {
 					resizes.Add(1)
 				}
-				ran := c.follow(c.advice())
+				ran := c.follow(c.advice(isTooHigh))
 				for range 3 {
 					c.followAsMember(team, func(w *source.Workload) []v1alpha1.Recommendation { return w.Recommendations })
 				}
@@ -255,11 +257,11 @@ func usage(p *corev1.Pod, key corev1.ResourceName) int64 {
 }
 
 // advice reports a random demand, and returns the recommendations.
-func (c *trial) advice() []v1alpha1.Recommendation {
+func (c *trial) advice(isTooHigh bool) []v1alpha1.Recommendation {
 	r := c.resources(&c.before.Spec)
 	limit := r.Limits.Cpu().AsApproximateFloat64()
 	finding, need := v1alpha1.LimitTooLow, limit*(1.4+3*c.Float64())
-	if limit >= 2 && c.oneIn(2) {
+	if isTooHigh {
 		finding, need = v1alpha1.LimitTooHigh, limit*(0.05+0.4*c.Float64())
 	}
 
