@@ -1,9 +1,11 @@
 package exporter
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -29,7 +31,11 @@ import (
 func TestProbesDetachWhileTheLastEventsAreSent(t *testing.T) {
 	var requests atomic.Int32
 	detached := make(chan struct{})
-	operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	operator := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); !bytes.Contains(body, []byte(`"type":"cpu_throttle"`)) {
+			return // A report without events needs no retry.
+		}
+
 		isFirst := requests.Add(1) == 1
 		<-detached
 		if isFirst { // Only a running exporter can retry.
