@@ -13,6 +13,7 @@ import (
 
 	"github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/modeled"
+	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
 )
 
@@ -234,7 +235,9 @@ func TestBurstsAreHarmAlthoughNoWindowHasTwo(t *testing.T) {
 	f.play(ruleFiles(t))
 
 	assert.Equal(t, map[string]float64{"web": 8}, f.query("count_over_time("+harmfulDelay+"[1h])", fleetMinutes))
-	assert.True(t, f.events[0].About().Timestamp.After(atMinute(8)), "the first burst causes no finding")
+	firstHarm := slices.IndexFunc(f.events, func(e event.Event) bool { return e.About().ShowsHarm() })
+	require.GreaterOrEqual(t, firstHarm, 0)
+	assert.True(t, f.events[firstHarm].About().Timestamp.After(atMinute(8)), "the first burst is no harm")
 }
 
 // The usual delay is below the threshold, and must not prolong the bad minute.
