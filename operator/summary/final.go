@@ -26,6 +26,8 @@ func describeFinalLimit(c v1alpha1.WorkloadChange) string {
 	switch {
 	case c.MeasuredPercentage == nil:
 		return subject + "ten minutes under a load like the peak's."
+	case verdict.SawFinalLoad(c):
+		return subject + "five minutes in which the demand of each pod is known, after its start."
 	case now.RequestsPerSecond > 0 && verdict.FinalLoad*now.RequestsPerSecond < peak.RequestsPerSecond:
 		return fmt.Sprintf("%sa load like the peak's. Each pod served %.1f requests per second then, and serves %.1f now.",
 			subject, peak.RequestsPerSecond, now.RequestsPerSecond)

@@ -142,7 +142,7 @@ func AwaitsProof(c *v1alpha1.WorkloadChange, now time.Time) bool {
 		return false
 	}
 
-	return !harm.IsRepresentative(*c) || (canHaveFinalLimit(*c) && !SawFinalLoad(*c))
+	return !harm.IsRepresentative(*c) || (canHaveFinalLimit(*c) && !hasFinalNeed(*c))
 }
 
 // AwaitsRun reports whether a change has no final measurement although that is overdue, as between the runs of a

@@ -32,11 +32,11 @@ func FinalLimit(changes []v1alpha1.WorkloadChange) float64 {
 	}
 
 	c := changes[len(changes)-1]
-	isProven := canHaveFinalLimit(c) && MeetsBudget(c) && harm.IsRepresentative(c) && SawFinalLoad(c)
+	isProven := canHaveFinalLimit(c) && MeetsBudget(c) && harm.IsRepresentative(c) && hasFinalNeed(c)
 
 	// A need within a limit that was too low shows only that the measurement has missed the peak.
 	tooLow := HighestRaisedLimit(changes)
-	isPlausible := c.NeededCores > tooLow && !event.SameLimit(c.NeededCores, tooLow) && c.NeedMeasuredSeconds >= delay.Window.Seconds()
+	isPlausible := c.NeededCores > tooLow && !event.SameLimit(c.NeededCores, tooLow)
 	if !isProven || !isPlausible {
 		return 0
 	}
@@ -56,7 +56,7 @@ func canHaveFinalLimit(c v1alpha1.WorkloadChange) bool {
 // AwaitsFinalLimit reports whether a step may still get a final limit.
 func AwaitsFinalLimit(c v1alpha1.WorkloadChange) bool {
 	isMeasured := c.MeasuredPercentage != nil
-	return canHaveFinalLimit(c) && (!isMeasured || (MeetsBudget(c) && !SawFinalLoad(c)))
+	return canHaveFinalLimit(c) && (!isMeasured || (MeetsBudget(c) && !hasFinalNeed(c)))
 }
 
 // LastFinalLimit returns the final limit of the last step, also after a user has applied it. It returns 0 if there is none.
@@ -67,6 +67,11 @@ func LastFinalLimit(changes []v1alpha1.WorkloadChange) float64 {
 		}
 	}
 	return 0
+}
+
+// hasFinalNeed reports whether the need was measured for long enough, and under enough load.
+func hasFinalNeed(c v1alpha1.WorkloadChange) bool {
+	return c.NeedMeasuredSeconds >= delay.Window.Seconds() && SawFinalLoad(c)
 }
 
 // SawFinalLoad reports whether the load after a change was close enough to the peak's load for a final limit.

@@ -86,3 +86,11 @@ func TestAFinalLimitUndoesOnlyOurOwnMargin(t *testing.T) {
 		assert.Contains(t, summarize(w).Headline(), "is enough", name)
 	}
 }
+
+func TestALateNeedStillGivesAFinalLimit(t *testing.T) {
+	w := measureAt(steppedWorkload(), 11, 0.65, 40, 0)
+	assert.Contains(t, strings.Join(summarize(w).Result(), " "), "in which the demand of each pod is known")
+
+	w = measureAt(w, 20, 0.65, 40, 0.29)
+	assert.Equal(t, "350m", w.Status.Columns.SetTo)
+}
