@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
+	"github.com/kernel-gossip/kernel-gossip/operator/summary"
 	"github.com/kernel-gossip/kernel-gossip/operator/verdict"
 	"github.com/kernel-gossip/kernel-gossip/operator/workload"
 )
@@ -47,6 +48,9 @@ func TestAMeasuredNeedReplacesTheStep(t *testing.T) {
 	require.NotNil(t, s.ShortAnswer().Action)
 	assert.Contains(t, s.ShortAnswer().Action.Command, "--limits=cpu=350m")
 	assert.Contains(t, s.ShortAnswer().Action.Reason, "650m is safe to keep")
+
+	s.Problems = []summary.Problem{{Type: summary.Waiting}}
+	assert.Empty(t, s.Columns().SetTo, "a lower limit does not fix another problem")
 
 	for _, minute := range []int{20, 35, 300} {
 		w = measureAt(w, minute, 0.35, 40, 0.29)
