@@ -25,7 +25,8 @@ func newFinalLimits() *FinalLimits {
 // see records the finding about a container. w may be nil.
 func (f *FinalLimits) see(c finding.Container, w *v1alpha1.WorkloadWhisper) {
 	var cores float64
-	if w != nil && w.Status.Phase == v1alpha1.Resolved && !w.Spec.Unverified {
+	// Without the step, the week may call the limit too high. That finding must not bring the step back.
+	if w != nil && !w.Spec.Unverified && (w.Status.Phase == v1alpha1.Resolved || w.Spec.Finding == v1alpha1.LimitTooHigh) {
 		cores = verdict.LastFinalLimit(w.Status.Changes)
 	}
 	if cores == 0 {
