@@ -58,11 +58,18 @@ func addContainers(mgr manager.Manager, o Options) error {
 		Complete(containers{o})
 }
 
-// watchWeeks runs the poller for as long as the controller runs.
+// watchWeeks runs the poller for as long as the controller runs. A poll reads the stored findings, so a poll
+// without them would delay the week's values until the next one.
 func (o Options) watchWeeks(ctx context.Context, queue workqueue.TypedRateLimitingInterface[finding.Container]) error {
-	if o.Poller != nil {
-		go o.Poller.Run(ctx, queue.Add)
+	if o.Poller == nil {
+		return nil
 	}
+
+	go func() {
+		if o.Store.AwaitCache(ctx) == nil {
+			o.Poller.Run(ctx, queue.Add)
+		}
+	}()
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/cache"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -73,6 +74,14 @@ func NewKubernetes(ctx context.Context, c client.Client, opts Options) *Kubernet
 func (k *Kubernetes) UseCache(whispers client.Reader) (done func()) {
 	k.cache.Store(&whispers)
 	return func() { k.cache.Store(nil) }
+}
+
+// AwaitCache waits until UseCache has been called. It returns an error only if ctx ends first.
+func (k *Kubernetes) AwaitCache(ctx context.Context) error {
+	const immediately = true
+	return wait.PollUntilContextCancel(ctx, 50*time.Millisecond, immediately, func(context.Context) (bool, error) {
+		return k.cache.Load() != nil, nil
+	})
 }
 
 // Ready lists one object of each kind. That succeeds only if the API server is reachable, the CRDs

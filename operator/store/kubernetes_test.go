@@ -250,8 +250,13 @@ func TestFindingsOfACluster(t *testing.T) {
 	b := inCluster(t, interceptor.Funcs{}, workload)
 	_, err := b.Findings(t.Context())
 	require.ErrorIs(t, err, ErrNotRead)
+	shortly, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	require.ErrorIs(t, b.cluster.AwaitCache(shortly), context.DeadlineExceeded)
+
 	b.send(about("a"))
 	defer b.cluster.UseCache(b.cluster.client)()
+	require.NoError(t, b.cluster.AwaitCache(t.Context()))
 	f, err := b.Findings(t.Context())
 	require.NoError(t, err)
 	require.Len(t, f.Whispers, 1)
