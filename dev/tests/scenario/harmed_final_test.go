@@ -7,28 +7,27 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/kernel-gossip/kernel-gossip/internal/tools/markdown"
 )
 
 // These are minutes after the measurement of the first limits.
 const (
 	finalOfferedAfter  = 5
-	finalRunningAfter  = 8
-	finalMeasuredAfter = 14
+	finalRunningAfter  = 7
+	finalMeasuredAfter = 12
 )
 
 var finalOffer = regexp.MustCompile(`You can lower it to (\d+m)\.`)
 
 // followFinalLimits runs the command for each final limit, and compares that limit with the need at the step.
 func (r trial) followFinalLimits(t *testing.T, since int, steps appliedFixes) {
-	r.awaitMinute(since + finalOfferedAfter)
+	r.saveAnswers(t, since+finalOfferedAfter)
 
 	finalOf := map[*appliedFix]*appliedFix{}
 	var finals appliedFixes
 	t.Run("the commands for the final limits work", func(t *testing.T) {
 		for _, step := range steps {
 			show := must(r.Shell(ctx, r.dir, step.group.pluginCommand("show", step.app)))(t)
+			r.save(t, "offer-"+step.app.Name+".txt", show)
 			if offer := finalOffer.FindStringSubmatch(show); offer != nil {
 				finalOf[step] = &appliedFix{group: step.group, app: step.app, listed: listedRow{setTo: offer[1]}}
 				finals = append(finals, finalOf[step])
@@ -41,6 +40,7 @@ func (r trial) followFinalLimits(t *testing.T, since int, steps appliedFixes) {
 
 	r.saveAnswers(t, since+finalRunningAfter)
 	t.Run("the pods run at their final limits", func(t *testing.T) { r.traceCPU(t, finals, since+finalMeasuredAfter) })
+	r.saveAnswers(t, since+finalMeasuredAfter)
 	t.Run("the final limits fit", func(t *testing.T) { r.checkFinalLimits(t, steps, finalOf) })
 }
 
@@ -77,7 +77,5 @@ func (r trial) checkFinalLimits(t *testing.T, steps appliedFixes, finalOf map[*a
 	assert.LessOrEqual(t, sized.meanSize(), maxMeanSize)
 	rows = append(rows, []string{"geometric mean", "", "", fmt.Sprintf("%.2f", sized.meanSize()), ""})
 
-	table := markdown.Table([]string{"workload", "first limit", "final limit", "times the need", "throttled afterward"}, rows)
-	r.save(t, "final.md", table)
-	note(t, "the final limits:\n%s", table)
+	r.publishTable(t, "final", []string{"workload", "first limit", "final limit", "times the need", "throttled afterward"}, rows)
 }
