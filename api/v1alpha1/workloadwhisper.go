@@ -294,7 +294,7 @@ type WorkloadChange struct {
 	MeasuredStopSeconds *float64 `json:"measuredStopSeconds,omitempty"`
 	// RecommendedCores is the limit in cores that the evidence supported before the change.
 	RecommendedCores Cores `json:"recommendedCores,omitempty"`
-	// RecommendedIsStep is true if throttling hid the demand, so that recommendedCores was only a step.
+	// RecommendedIsStep is true if throttling hid the demand, so that recommendedCores was only a step or an estimate.
 	RecommendedIsStep bool `json:"recommendedIsStep,omitempty"`
 	// NeededCores is the limit in cores that every replica has needed since the change, apart from its start.
 	NeededCores Cores `json:"neededCores,omitempty"`

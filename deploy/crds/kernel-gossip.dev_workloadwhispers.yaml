@@ -965,7 +965,7 @@ spec:
                       type: number
                     recommendedIsStep:
                       description: RecommendedIsStep is true if throttling hid the
-                        demand, so that recommendedCores was only a step.
+                        demand, so that recommendedCores was only a step or an estimate.
                       type: boolean
                     unmeasuredReplicas:
                       description: UnmeasuredReplicas is the number of replicas that

@@ -463,6 +463,15 @@ func TestARestartedContainerHasTheInheritedRecommendation(t *testing.T) {
 	assert.Contains(t, text, "kernel_gossip_cpu_recommended_limit_is_step{")
 }
 
+func TestAnEstimateIsLabeled(t *testing.T) {
+	snap := node(1)
+	snap.Containers[0].Needed = &sampler.LimitNeeded{Recommended: 2, Phases: whatif.Phases{Startup: 2, StartupIsEstimate: true, Running: 0.5}}
+
+	text := scrape(t, set(snap, everything))
+	assert.Regexp(t, `(?m)^kernel_gossip_cpu_recommended_limit_by_phase_cores\{.*phase="startup".*step="estimate".*\} 2$`, text)
+	assert.NotRegexp(t, `phase="running".*step="\w`, text)
+}
+
 func TestEachKnownPhaseHasASeries(t *testing.T) {
 	for phases, want := range map[whatif.Phases]int{{}: 1, {Running: 1.4}: 1, {Startup: 1.4}: 1, {Running: 0.3}: 1, {Startup: 1.4, Running: 0.3}: 2} {
 		snap := node(1)

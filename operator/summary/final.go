@@ -19,7 +19,7 @@ func (s *Summary) OffersFinalLimit() bool { return s.resolved && s.SetTo != "" }
 
 // describeFinalLimit says what a step still needs for its final limit.
 func describeFinalLimit(c v1alpha1.WorkloadChange) string {
-	const subject = "This limit is a step. The final limit needs "
+	const subject = "A lower limit may be enough. The final limit needs "
 
 	now := harm.LoadOf(c.After)
 	peak := c.PeakLoad

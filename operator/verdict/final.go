@@ -69,6 +69,17 @@ func LastFinalLimit(changes []v1alpha1.WorkloadChange) float64 {
 	return 0
 }
 
+// wasReplaced reports whether a final limit has replaced a recommendation of at least the given cores.
+func wasReplaced(changes []v1alpha1.WorkloadChange, cores float64) bool {
+	for i, c := range changes {
+		isCovered := cores < c.RecommendedCores || event.SameLimit(cores, c.RecommendedCores)
+		if isCovered && FinalLimit(changes[:i+1]) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // hasFinalNeed reports whether the need was measured for long enough, and under enough load.
 func hasFinalNeed(c v1alpha1.WorkloadChange) bool {
 	return c.NeedMeasuredSeconds >= delay.Window.Seconds() && SawFinalLoad(c)

@@ -38,7 +38,7 @@ func measureAt(w *v1alpha1.WorkloadWhisper, minute int, cores, perSecond, needed
 func TestAMeasuredNeedReplacesTheStep(t *testing.T) {
 	w := measureAt(steppedWorkload(), 5, 0.65, 40, 0.29)
 	assert.Empty(t, w.Status.Columns.SetTo)
-	assert.Contains(t, summarize(w).Result(), "This limit is a step. The final limit needs ten minutes under a load like the peak's.")
+	assert.Contains(t, summarize(w).Result(), "A lower limit may be enough. The final limit needs ten minutes under a load like the peak's.")
 
 	w = measureAt(w, 11, 0.65, 40, 0.29)
 	s := summarize(w)
@@ -63,12 +63,34 @@ func TestAMeasuredNeedReplacesTheStep(t *testing.T) {
 	assert.InDelta(t, 0.35, verdict.LastFinalLimit(w.Status.Changes), 1e-9)
 }
 
+// An estimate has a margin too. If the week has a higher peak, today's load says nothing about that limit.
+func TestAMeasuredNeedReplacesAnEstimateOfTheLastDay(t *testing.T) {
+	harmed := withEvidence(needing(0.65, using(0.1, delayedReplica("old", 0.2, 0.9))), func(o *v1alpha1.Observation) {
+		o.Evidence.Requests.PerSecond = 40
+	})
+
+	for weeksCores, want := range map[float64]string{0.65: "350m", 2: ""} {
+		week := &verdict.Week{ReadAt: noon, CostlyCores: 0.2, Evidence: v1alpha1.WorkloadEvidence{NeededCPULimitCores: &weeksCores}}
+		in := verdict.Input{Replicas: []verdict.Replica{harmed}, Polled: true, Week: week, Now: noon}
+		w, _ := workload.Next(web, in, workload.Template{CPULimitCores: new(0.2)})
+		w = decideInTurn(w, noon.Add(15*time.Minute), [][]verdict.Replica{{delayedReplica("new", weeksCores, 0)}})
+
+		w = measureAt(w, 11, weeksCores, 40, 0.29)
+		require.Equal(t, want, w.Status.Columns.SetTo, "the week needs %g", weeksCores)
+		if want != "" {
+			w = measureAt(measureAt(w, 20, 0.35, 40, 0.29), 35, 0.35, 40, 0.29)
+			assert.Equal(t, "The CPU limit of container app is enough (now 350m).", summarize(w).Headline())
+			assert.NotContains(t, strings.Join(summarize(w).Result(), " "), "is below")
+		}
+	}
+}
+
 func TestAFinalLimitNeedsThePeakLoad(t *testing.T) {
 	w := measureAt(steppedWorkload(), 11, 0.65, 12, 0.25)
 	w = measureAt(w, 120, 0.65, 12, 0.25)
 	assert.Empty(t, w.Status.Columns.SetTo)
 	assert.Contains(t, summarize(w).Result(),
-		"This limit is a step. The final limit needs a load like the peak's. Each pod served 40.0 requests per second then, and serves 12.0 now.")
+		"A lower limit may be enough. The final limit needs a load like the peak's. Each pod served 40.0 requests per second then, and serves 12.0 now.")
 
 	w = measureAt(w, 180, 0.65, 39, 0.29)
 	assert.Equal(t, "350m", w.Status.Columns.SetTo, "the peak has returned")
@@ -76,6 +98,7 @@ func TestAFinalLimitNeedsThePeakLoad(t *testing.T) {
 
 func TestAFinalLimitUndoesOnlyOurOwnMargin(t *testing.T) {
 	predicted := needing(0.65, using(0.1, delayedReplica("old", 0.2, 0.9)))
+	forTheStart := withEvidence(predicted, func(o *v1alpha1.Observation) { o.Evidence.StartupOnly = true })
 	raised := func(from verdict.Replica, to float64) *v1alpha1.WorkloadWhisper {
 		return decideInTurn(nil, noon, [][]verdict.Replica{{from}, {delayedReplica("new", to, 0)}})
 	}
@@ -84,7 +107,7 @@ func TestAFinalLimitUndoesOnlyOurOwnMargin(t *testing.T) {
 		"the need is within the harmful limit": measureAt(steppedWorkload(), 11, 0.65, 40, 0.2),
 		"the step fits":                        measureAt(steppedWorkload(), 11, 0.65, 40, 0.52),
 		"the owner chose more than the step":   measureAt(raised(asStep(predicted), 2), 11, 2, 40, 0.29),
-		"the recommendation was no step":       measureAt(raised(predicted, 0.65), 11, 0.65, 40, 0.29),
+		"the limit is for the start":           measureAt(raised(forTheStart, 0.65), 11, 0.65, 40, 0.29),
 	} {
 		assert.Empty(t, w.Status.Columns.SetTo, name)
 		assert.Contains(t, summarize(w).Headline(), "is enough", name)

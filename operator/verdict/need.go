@@ -81,8 +81,9 @@ func isEstimate(o v1alpha1.Observation) bool {
 }
 
 // replaceStep returns the limit that has since proved to be enough under as much load, or else the step itself.
+// An estimate counts as a step once it has a final limit.
 func (s state) replaceStep(n need) need {
-	if !n.isStep || s.Previous == nil {
+	if s.Previous == nil || (!n.isStep && !wasReplaced(s.Previous.Status.Changes, n.cores)) {
 		return n
 	}
 

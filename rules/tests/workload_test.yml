@@ -122,11 +122,12 @@ tests:
           - {labels: '{workload="b",team="pod"}', value: 1}
           - {labels: '{workload="f"}', value: 1}
 
-  - name: a final limit replaces the step in the week's record
+  - name: a final limit replaces a step and an estimate in the week's record
     interval: 1m
     input_series:
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="final-0",container="app",workload="final",workload_kind="Deployment"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="final-0",container="app",workload="final",workload_kind="Deployment",phase="running",budget="0.01",step="true"}', values: 0.65x20}
+      - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="final-0",container="app",workload="final",workload_kind="Deployment",phase="running",budget="0.01",step="estimate"}', values: 0.6x20}
       - {series: 'kernel_gossip_operator_final_cpu_limit_cores{namespace="shop",container="app",workload="final",workload_kind="Deployment"}', values: 0.35x20}
       - {series: 'kernel_gossip_container_info{namespace="shop",pod="step-0",container="app",workload="step",workload_kind="Deployment"}', values: 1x20}
       - {series: 'kernel_gossip_cpu_recommended_limit_by_phase_cores{namespace="shop",pod="step-0",container="app",workload="step",workload_kind="Deployment",phase="running",budget="0.01",step="true"}', values: 0.65x20}
