@@ -32,6 +32,8 @@ type block struct {
 	begin, end time.Time
 	data       []byte
 	names      []byte // the neighbors that the block's steps refer to; see offsetOf
+
+	isCompressed bool // no step can be added
 }
 
 func (b *block) size() int { return blockOverheadBytes + len(b.data) + len(b.names) }
@@ -146,6 +148,7 @@ func (b *block) appendStep(s *step) {
 // decodeSteps decodes and yields the steps in the block.
 func (b *block) decodeSteps() iter.Seq[step] {
 	return func(yield func(step) bool) {
+		b := b.decompressed()
 		data := b.data
 		next := func() uint64 {
 			v, n := binary.Uvarint(data)
