@@ -137,7 +137,7 @@ func TestAFixGetsItsResult(t *testing.T) {
 	}{
 		"without Prometheus": {0, 4, []string{added, latency, throttling, usage}},
 		"with Prometheus":    {time.Minute, 4, []string{added, latency, throttling, usage}},
-		"less load":          {0, 1, []string{added, latency, throttling, usage, awaitsLoad, "The load changed too much to compare, from 4.0 to 1.0 requests per second in each pod."}},
+		"less load":          {0, 1, []string{added, latency, throttling, usage, "The load changed too much to compare, from 4.0 to 1.0 requests per second in each pod.", awaitsLoad}},
 		"no load":            {0, 0, []string{"The latency that the CPU limit adds was 1.3 s before the change.", throttling, usage, "Too few requests were traced after the change to compare their latency."}},
 	} {
 		t.Run(name, func(t *testing.T) {
