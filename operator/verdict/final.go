@@ -18,8 +18,8 @@ import (
 // workload has run at that step under the load that harmed it.
 
 const (
-	// finalMargin lets the load vary without throttling.
-	finalMargin = 1.2
+	// finalMargin lets the load vary without throttling. The measured need already has limit.Margin, and is rounded up.
+	finalMargin = 1.1
 	// FinalLoad is the factor by which the load behind a final limit may be below the peak's load.
 	FinalLoad = 1.2
 )
@@ -41,8 +41,10 @@ func FinalLimit(changes []v1alpha1.WorkloadChange) float64 {
 		return 0
 	}
 
-	return min(limit.Fine(finalMargin*c.NeededCores), c.LimitCores)
+	return min(needWithMargin(c), c.LimitCores)
 }
+
+func needWithMargin(c v1alpha1.WorkloadChange) float64 { return limit.Fine(finalMargin * c.NeededCores) }
 
 // canHaveFinalLimit reports whether a change applied our own step. Advice to lower any other limit needs a week. The result
 // is false after restarts, because the measured need leaves out the start.
@@ -53,10 +55,12 @@ func canHaveFinalLimit(c v1alpha1.WorkloadChange) bool {
 	return wasRaised && isOwnStep && ptr.Deref(c.Before.Restarts, 0) == 0
 }
 
-// AwaitsFinalLimit reports whether a step may still get a final limit.
+// AwaitsFinalLimit reports whether a step may still get a lower final limit.
 func AwaitsFinalLimit(c v1alpha1.WorkloadChange) bool {
 	isMeasured := c.MeasuredPercentage != nil
-	return canHaveFinalLimit(c) && (!isMeasured || (MeetsBudget(c) && !hasFinalNeed(c)))
+	mayBeLower := needWithMargin(c) < c.LimitCores && !event.SameLimit(needWithMargin(c), c.LimitCores)
+
+	return canHaveFinalLimit(c) && mayBeLower && (!isMeasured || (MeetsBudget(c) && !hasFinalNeed(c)))
 }
 
 // LastFinalLimit returns the final limit of the last step, also after a user has applied it. It returns 0 if there is none.

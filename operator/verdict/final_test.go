@@ -92,6 +92,9 @@ func TestAFinalLimitNeedsThePeakLoad(t *testing.T) {
 	assert.Contains(t, summarize(w).Result(),
 		"A lower limit may be enough. The final limit needs a load like the peak's. Each pod served 40.0 requests per second then, and serves 12.0 now.")
 
+	fitting := measureAt(steppedWorkload(), 11, 0.65, 12, 0.58)
+	assert.NotContains(t, strings.Join(summarize(fitting).Result(), " "), "final limit", "a higher load can't lower the need")
+
 	w = measureAt(w, 180, 0.65, 39, 0.29)
 	assert.Equal(t, "350m", w.Status.Columns.SetTo, "the peak has returned")
 }

@@ -128,7 +128,6 @@ func TestAFixGetsItsResult(t *testing.T) {
 		latency    = "The slowest 1% of requests went from 1.5 s to 180 ms."
 		throttling = "Throttled periods went from 70% to 0%."
 		usage      = "CPU usage went from 88m to 95m."
-		awaitsLoad = "A lower limit may be enough. The final limit needs a load like the peak's. Each pod served 4.0 requests per second then, and serves 1.0 now."
 	)
 	for name, c := range map[string]struct {
 		polls     time.Duration
@@ -137,7 +136,7 @@ func TestAFixGetsItsResult(t *testing.T) {
 	}{
 		"without Prometheus": {0, 4, []string{added, latency, throttling, usage}},
 		"with Prometheus":    {time.Minute, 4, []string{added, latency, throttling, usage}},
-		"less load":          {0, 1, []string{added, latency, throttling, usage, "The load changed too much to compare, from 4.0 to 1.0 requests per second in each pod.", awaitsLoad}},
+		"less load":          {0, 1, []string{added, latency, throttling, usage, "The load changed too much to compare, from 4.0 to 1.0 requests per second in each pod."}},
 		"no load":            {0, 0, []string{"The latency that the CPU limit adds was 1.3 s before the change.", throttling, usage, "Too few requests were traced after the change to compare their latency."}},
 	} {
 		t.Run(name, func(t *testing.T) {

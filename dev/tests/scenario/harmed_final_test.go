@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"testing"
@@ -53,29 +54,37 @@ func (r trial) checkFinalLimits(t *testing.T, steps appliedFixes, finalOf map[*a
 	)
 
 	var rows [][]string
-	var sized appliedFixes
+	var lowered, all appliedFixes
 	for _, step := range steps {
 		final := finalOf[step]
-		if final == nil || final.trace == nil || step.trace == nil {
-			rows = append(rows, []string{step.app.Name, step.listed.setTo, "none", "", ""})
+		last := cmp.Or(final, step)
+		if last.trace == nil || step.trace == nil {
+			rows = append(rows, []string{step.app.Name, step.listed.setTo, "not measured", "", ""})
 			continue
 		}
 
-		atNeed := &appliedFix{app: step.app, listed: final.listed, trace: step.trace}
-		sized = append(sized, atNeed)
+		atNeed := &appliedFix{app: step.app, listed: last.listed, trace: step.trace}
+		all = append(all, atNeed)
 		size, _ := atNeed.size()
-		if size*step.trace.neededCores() > smallCores {
-			assert.LessOrEqual(t, size, maxSize, step.app.Name)
-		}
+		throttled := last.trace.throttledPercent()
+		setTo := "none"
 
-		throttled := final.trace.throttledPercent()
-		assert.LessOrEqual(t, throttled, maxThrottledPercent, step.app.Name)
-		step.group.checkQuietSince(t, final.replacedAt)
-		rows = append(rows, []string{step.app.Name, step.listed.setTo, final.listed.setTo, fmt.Sprintf("%.2f", size), fmt.Sprintf("%.1f%%", throttled)})
+		if final != nil {
+			setTo = final.listed.setTo
+			lowered = append(lowered, atNeed)
+			if size*step.trace.neededCores() > smallCores {
+				assert.LessOrEqual(t, size, maxSize, step.app.Name)
+			}
+			assert.LessOrEqual(t, throttled, maxThrottledPercent, step.app.Name)
+			step.group.checkQuietSince(t, final.replacedAt)
+		}
+		rows = append(rows, []string{step.app.Name, step.listed.setTo, setTo, fmt.Sprintf("%.2f", size), fmt.Sprintf("%.1f%%", throttled)})
 	}
 
-	assert.LessOrEqual(t, sized.meanSize(), maxMeanSize)
-	rows = append(rows, []string{"geometric mean", "", "", fmt.Sprintf("%.2f", sized.meanSize()), ""})
+	assert.LessOrEqual(t, lowered.meanSize(), maxMeanSize)
+	rows = append(rows,
+		[]string{"geometric mean of the final limits", "", "", fmt.Sprintf("%.2f", lowered.meanSize()), ""},
+		[]string{"geometric mean of all", "", "", fmt.Sprintf("%.2f", all.meanSize()), ""})
 
 	r.publishTable(t, "final", []string{"workload", "first limit", "final limit", "times the need", "throttled afterward"}, rows)
 }

@@ -48,7 +48,7 @@ func (e *env) publishRun(t *testing.T, scenario string) {
 // Without this test, only the end of a long scenario would show that its results have no place.
 func TestPagesHaveTheirSections(t *testing.T) {
 	for page, sections := range map[string][]string{
-		performance.Page:                     {"harmed-run", "tuned-alerts", "tuned-limits", "tuned-final", "unseen-alerts", "unseen-limits", "unseen-final", "healthy-run", "healthy"},
+		performance.Page:                     {"tuned-run", "tuned-alerts", "tuned-limits", "tuned-final", "unseen-run", "unseen-alerts", "unseen-limits", "unseen-final", "healthy-run", "healthy"},
 		"internal/tools/recorded/ANSWERS.md": {"tuned", "unseen", "prefork", "crowded", "incident", recorded.HealthyTape},
 	} {
 		for _, section := range sections {
