@@ -25,8 +25,8 @@ func newFinalLimits() *FinalLimits {
 // see records the finding about a container. w may be nil.
 func (f *FinalLimits) see(c finding.Container, w *v1alpha1.WorkloadWhisper) {
 	var cores float64
-	// Without the step, the week may call the limit too high. That finding must not bring the step back.
-	if w != nil && !w.Spec.Unverified && (w.Status.Phase == v1alpha1.Resolved || w.Spec.Finding == v1alpha1.LimitTooHigh) {
+	// Neither a limit that is too high nor a slow start refutes the final limit, so they must not bring the step back.
+	if w != nil && !w.Spec.Unverified && (w.Status.Phase == v1alpha1.Resolved || w.Spec.Finding == v1alpha1.LimitTooHigh || w.Spec.Evidence.StartupOnly) {
 		cores = verdict.LastFinalLimit(w.Status.Changes)
 	}
 	if cores == 0 {

@@ -85,6 +85,32 @@ func TestAMeasuredNeedReplacesAnEstimateOfTheLastDay(t *testing.T) {
 	}
 }
 
+// A real server with a slow boot was told to set the limit that it already had.
+func TestAThrottledStartAtTheFinalLimitAsksForNothing(t *testing.T) {
+	starting := withEvidence(delayedReplica("newest", 0.35, 0.001), func(o *v1alpha1.Observation) {
+		o.Impact = nil
+		o.Evidence = v1alpha1.WorkloadEvidence{CPULimitCores: new(0.35), ThrottlePercentage: new(34.0), StartupOnly: true}
+	})
+	w := measureAt(steppedWorkload(), 11, 0.65, 40, 0.29)
+	next := func(minute int, r verdict.Replica, costlyCores float64) {
+		now := noon.Add(time.Duration(minute) * time.Minute)
+		week := &verdict.Week{ReadAt: now, CostlyCores: costlyCores, Evidence: v1alpha1.WorkloadEvidence{NeededCPULimitCores: new(0.65)}}
+		in := verdict.Input{Previous: w, Replicas: []verdict.Replica{r}, Polled: true, Week: week, Now: now}
+		w, _ = workload.Next(web, in, workload.Template{CPULimitCores: new(0.35)})
+	}
+
+	for minute := 30; minute < 32; minute++ {
+		next(minute, starting, 0.2)
+		assert.Empty(t, w.Status.Columns.SetTo)
+	}
+	next(33, delayedReplica("newest", 0.35, 0), 0.2)
+	assert.Equal(t, v1alpha1.Resolved, w.Status.Phase)
+	assert.Empty(t, w.Status.Columns.SetTo)
+
+	next(60, delayedReplica("newest", 0.35, 0), 0.35)
+	assert.Equal(t, "650m", w.Status.Columns.SetTo, "the exporters have found the final limit too low")
+}
+
 func TestAFinalLimitNeedsThePeakLoad(t *testing.T) {
 	w := measureAt(steppedWorkload(), 11, 0.65, 12, 0.25)
 	w = measureAt(w, 120, 0.65, 12, 0.25)

@@ -36,7 +36,9 @@ func (s state) chooseLimit(o v1alpha1.Observation) v1alpha1.Observation {
 
 	highest := s.replaceStep(own)
 	for _, p := range harm.PrunePeaks(s.peaks, s.current) {
-		if n := s.replaceStep(need{p.NeededCPULimitCores, p.RecommendedIsStep}); n.cores > highest.cores {
+		n := s.replaceStep(need{p.NeededCPULimitCores, p.RecommendedIsStep})
+		isAboutEarlierProblem := s.live != nil && s.limitCovers(n)
+		if n.cores > highest.cores && !isAboutEarlierProblem {
 			highest = n
 			o.Evidence.StartupOnly = false
 		}
@@ -56,6 +58,12 @@ func (s state) chooseLimit(o v1alpha1.Observation) v1alpha1.Observation {
 		s.keepStoredKind(&o)
 	}
 	return o
+}
+
+// limitCovers reports whether the current limit is at least a need.
+func (s state) limitCovers(n need) bool {
+	const isActive = true
+	return s.limit != nil && *s.limit > 0 && !limit.TooLow(*s.limit, n.cores, isActive)
 }
 
 // steadyEstimate keeps the limit from changing with every report, because users may be acting on it. The results of
@@ -94,6 +102,7 @@ func (s state) replaceStep(n need) need {
 	proven := provenLimit(s.Previous.Status.Changes, HighestLoad(loaded), s.Now)
 
 	isRefuted := slices.ContainsFunc(loaded, func(r v1alpha1.Replica) bool { return !limit.TooLow(r.LimitCores, proven, true) })
+	isRefuted = isRefuted || (s.week != nil && !limit.TooLow(s.week.CostlyCores, proven, true))
 	if proven == 0 || isRefuted || (proven > n.cores && !event.SameLimit(proven, n.cores)) {
 		return n
 	}

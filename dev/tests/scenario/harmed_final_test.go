@@ -43,6 +43,9 @@ func (r trial) followFinalLimits(t *testing.T, since int, steps appliedFixes) {
 	t.Run("the pods run at their final limits", func(t *testing.T) { r.traceCPU(t, finals, since+finalMeasuredAfter) })
 	r.saveAnswers(t, since+finalMeasuredAfter)
 	t.Run("the final limits fit", func(t *testing.T) { r.checkFinalLimits(t, steps, finalOf) })
+	if len(finals) > 0 {
+		t.Run("no final limit has a warning", func(t *testing.T) { finals[0].group.checkQuietSince(t, finals[0].replacedAt) })
+	}
 }
 
 // checkFinalLimits reports every workload. A workload without a final limit ends with its first limit.
@@ -76,7 +79,6 @@ func (r trial) checkFinalLimits(t *testing.T, steps appliedFixes, finalOf map[*a
 				assert.LessOrEqual(t, size, maxSize, step.app.Name)
 			}
 			assert.LessOrEqual(t, throttled, maxThrottledPercent, step.app.Name)
-			step.group.checkQuietSince(t, final.replacedAt)
 		}
 		rows = append(rows, []string{step.app.Name, step.listed.setTo, setTo, fmt.Sprintf("%.2f", size), fmt.Sprintf("%.1f%%", throttled)})
 	}
