@@ -12,7 +12,7 @@ import (
 // comes from this package, so no call can fail.
 
 // inflaters keeps a query about the whole node from allocating a 32 KiB window for each block.
-var inflaters = sync.Pool{New: func() any { return flate.NewReader(nil) }}
+var inflaters = sync.Pool{New: func() any { return flate.NewReader(nil) }} //nolint:gochecknoglobals // The pool holds no state between calls.
 
 func (b *block) compress() {
 	b.data = deflate(b.data)

@@ -44,7 +44,9 @@ func FinalLimit(changes []v1alpha1.WorkloadChange) float64 {
 	return min(needWithMargin(c), c.LimitCores)
 }
 
-func needWithMargin(c v1alpha1.WorkloadChange) float64 { return limit.Fine(finalMargin * c.NeededCores) }
+func needWithMargin(c v1alpha1.WorkloadChange) float64 {
+	return limit.Fine(finalMargin * c.NeededCores)
+}
 
 // canHaveFinalLimit reports whether a change applied our own step. Advice to lower any other limit needs a week. The result
 // is false after restarts, because the measured need leaves out the start.
