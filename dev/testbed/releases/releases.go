@@ -2,4 +2,4 @@
 package releases
 
 // Baseline is the only commit from which an upgrade is supported.
-const Baseline = "058492ee"
+const Baseline = "16d62357"
