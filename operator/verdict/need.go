@@ -3,6 +3,8 @@ package verdict
 import (
 	"slices"
 
+	"k8s.io/utils/ptr"
+
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/internal/harm"
@@ -47,7 +49,7 @@ func (s state) chooseLimit(o v1alpha1.Observation) v1alpha1.Observation {
 	if s.weekNeedsMore() {
 		if n := s.replaceStep(needIn(*s.ofWeek)); n.cores >= highest.cores {
 			highest = need{n.cores, n.isStep || (n.cores == highest.cores && highest.isStep)}
-			takeWeeksNeed(&o, *s.ofWeek)
+			s.takeWeeksNeed(&o)
 		}
 	}
 
@@ -109,7 +111,15 @@ func (s state) replaceStep(n need) need {
 	return need{cores: proven}
 }
 
-func takeWeeksNeed(o *v1alpha1.Observation, week v1alpha1.Observation) {
+func (s state) takeWeeksNeed(o *v1alpha1.Observation) {
+	week := *s.ofWeek
+
+	// The week's need after the start can be that of calm replicas, while a busy replica is too young to have one.
+	isThrottledAfterStart := s.live != nil && !o.Evidence.StartupOnly && o.Evidence.Restarts == nil
+	if isThrottledAfterStart && s.limitCovers(need{cores: ptr.Deref(week.Evidence.RunningCPULimitCores, 0)}) {
+		week.Evidence.RunningCPULimitCores = nil
+	}
+
 	o.Source = week.Source
 	o.Reporter = week.Reporter
 	o.Confidence = ""

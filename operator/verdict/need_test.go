@@ -3,6 +3,7 @@ package verdict_test
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -190,5 +191,30 @@ func TestEstimatesChangeTheLimitOnlyIfTheyAreMuchHigher(t *testing.T) {
 	} {
 		w := decideInTurn(nil, noon, [][]verdict.Replica{{restarted(1.3)}, {c.next}})
 		assert.Equal(t, c.want, w.Status.Columns.SetTo, name)
+	}
+}
+
+func TestCalmReplicasDoNotBlameTheStartOfABusyOne(t *testing.T) {
+	const claim = "the running container needs only"
+	busy := needing(1, delayedReplica("busy", 0.3, 0.2))
+	restarted := withEvidence(busy, func(o *v1alpha1.Observation) { o.Evidence.Restarts = new(v1alpha1.Count(2)) })
+
+	for name, c := range map[string]struct {
+		replica     verdict.Replica
+		running     float64
+		blamesStart bool
+	}{
+		"a need that the throttling refutes": {busy, 0.02, false},
+		"a need above the limit":             {busy, 0.5, true},
+		"a crash loop":                       {restarted, 0.02, true},
+	} {
+		week := weekNeeding(1, 0.3)
+		week.Evidence.StartupCPULimitCores = new(1.0)
+		week.Evidence.RunningCPULimitCores = &c.running
+
+		w, _ := workload.Next(web, verdict.Input{Replicas: []verdict.Replica{c.replica}, Week: week, Polled: true, Now: noon}, workload.Template{})
+
+		reason := v1alpha1.ForCPULimit(w.Status.Recommendations).Reason
+		assert.Equal(t, c.blamesStart, strings.Contains(reason, claim), "%s: %s", name, reason)
 	}
 }

@@ -17,7 +17,7 @@ func testExecProbe(t *testing.T, e *env) {
 	const advice = `Use\s+a\s+cheaper\s+command`
 	expensive := []string{"/bin/stress-ng", "--cpu=1", "--timeout=1", "--temp-path=/dev/shm"}
 
-	// About a quarter of the periods are throttled. That is too little for an event from the exporter.
+	// About a quarter of the periods are throttled, which is light throttling.
 	d := e.deploymentOf("cache", 1, probedServer(expensive...))
 	e.create(t, d)
 	visited := pod("visited", probedServer("/load", "-print=/dev/null"))
@@ -37,8 +37,8 @@ func testExecProbe(t *testing.T, e *env) {
 		e.until(t, 10*time.Minute, "advice about the probe from "+command, func(t T) {
 			out = e.kubectl(t, "gossip", command, "deployment/"+d.Name, "-n", e.Namespace, "-o", "wide")
 			require.Regexp(t, advice, out)
+			require.Regexp(t, `CPU time\s+\d+% stress-ng\S* \(exec\s+probe\)`, out) // The first report can precede the probe's schedule.
 		})
-		assert.Regexp(t, `CPU time\s+\d+% stress-ng\S* \(exec\s+probe\)`, out)
 		note(t, "kubectl gossip %s prints:\n%s", command, out)
 	}
 

@@ -91,7 +91,7 @@ func (e *env) raiseWorkloadLimit(t *testing.T) *v1alpha1.WorkloadWhisper {
 	return w
 }
 
-// testPrediction raises a limit, and waits five more minutes for the measured throttling.
+// testPrediction raises a limit, and waits ten more minutes for the measured throttling.
 func testPrediction(t *testing.T, e *env) {
 	e = e.in(t, "prediction")
 	w := e.raiseWorkloadLimit(t)
@@ -159,7 +159,7 @@ func (e *env) skew(t T, d *appsv1.Deployment) (busy string) {
 func (e *env) workloadWhisper(t T, name, what string, check func(T, *v1alpha1.WorkloadWhisper)) *v1alpha1.WorkloadWhisper {
 	w := &v1alpha1.WorkloadWhisper{}
 	key := client.ObjectKey{Namespace: e.Namespace, Name: "deployment." + name + ".app"}
-	e.until(t, 10*time.Minute, "WorkloadWhisper "+key.Name+": "+what, func(t T) {
+	e.until(t, 12*time.Minute, "WorkloadWhisper "+key.Name+": "+what, func(t T) {
 		require.NoError(t, e.API.Get(ctx, key, w))
 		check(t, w)
 	})
