@@ -102,7 +102,7 @@ func testPrediction(t *testing.T, e *env) {
 	change := after.Status.Changes[len(after.Status.Changes)-1]
 	note(t, "%s", workload.Summary(change))
 	require.True(t, after.UID == w.UID && change.BeforePercentage != nil, "%s (%s, before %s) has an incomplete change: %+v", after.Name, after.UID, w.UID, change)
-	require.Equal(t, after.Spec.Evidence.RecommendedIsStep, change.PredictedPercentage == nil, "only a step has no prediction")
+	require.Equal(t, change.RecommendedIsStep, change.PredictedPercentage == nil, "only a step has no prediction")
 	if change.PredictedPercentage != nil {
 		require.InDelta(t, *change.MeasuredPercentage, *change.PredictedPercentage, points)
 	}
