@@ -84,7 +84,7 @@ bench-servers: build ## compare findings with real servers' latency
 	cd dev && $(AS_ROOT) go test ./bench/servers -run '^$$' -bench Servers -benchtime 1x -timeout 0 -seed $(or $(SEED),1)
 ifdef RESULTS
 	cp bin/servers/results.json bin/servers/periods.txt.gz dev/bench/servers/testdata
-	cd dev && go test ./bench/servers -run ShowsThePublishedRun -update
+	cd dev && go test ./bench/servers -run NeedsFile -update
 	@$(MAKE) --no-print-directory eval-whatif
 	cd dev && go test ./bench/servers -update
 endif

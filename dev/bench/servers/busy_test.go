@@ -130,7 +130,5 @@ func (r *results) busyTable() string {
 }
 
 func TestPublishedBusyNode(t *testing.T) {
-	published := readResults(t, busyDir)
-	checkSmallNeighbor(t, published)
-	assert.NoError(t, markdown.Check(page, "busy", published.busyTable(), *update))
+	checkSmallNeighbor(t, readResults(t, busyDir))
 }

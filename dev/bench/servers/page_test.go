@@ -28,16 +28,6 @@ const (
 
 var update = flag.Bool("update", false, "write the published run into the documentation")
 
-func TestPageShowsThePublishedRun(t *testing.T) {
-	r := readPublished(t)
-	for section, text := range map[string]string{
-		"summary": r.describeMachine() + "\n\n" + r.checkTable(),
-		"limits":  r.serverTable(),
-	} {
-		assert.NoError(t, markdown.Check(page, section, text, *update))
-	}
-}
-
 // make eval-whatif reads this file.
 func TestNeedsFileShowsThePublishedRun(t *testing.T) {
 	const path = "testdata/" + whatif.NeedsFile
@@ -75,21 +65,6 @@ func findListedLimits(list string) map[string]millicores {
 	}
 
 	return limits
-}
-
-// serverTable has the published values. The benchmark prints the other tables.
-func (r *results) serverTable() string {
-	header := []string{"server", "client's delay", "finding", "limit", "recommended", "lowest that is enough", "slowest 1% before and after"}
-
-	var rows [][]string
-	for _, p := range r.filter((*result).isHarmed) {
-		_, enough := p.bracket()
-		rows = append(rows, []string{
-			p.Name, milliseconds(p.clientDelay()), p.With.formatImpact(), p.Initial.Limit.String(), p.Recommended.Limit.String(), enough.String(),
-			formatChange(p.Initial.All.Slowest, p.Recommended.All.Slowest),
-		})
-	}
-	return markdown.Table(header, rows)
 }
 
 func (r *results) limitTable() string {

@@ -1,6 +1,6 @@
 // Package servers runs real servers under CPU limits, and compares what their clients measure with
-// what kernel-gossip reports. Run it with make bench-servers. The tests replay the published run,
-// which docs/development/results.md shows.
+// what kernel-gossip reports. Run it with make bench-servers. The tests replay the run that is
+// published in testdata.
 //
 // The programs are Debian's packages, and all run at the same time in the cgroups of pods. One exporter
 // reports to two operators, each with its own API server, and one of them uses Prometheus. The benchmark
