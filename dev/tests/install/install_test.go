@@ -48,6 +48,20 @@ monitored() { kubectl -n kernel-gossip-node get podmonitor kernel-gossip-exporte
 gone() { ! kubectl get "$@" 2>/dev/null; }
 # docker prompts for the name and the password, so it needs a terminal.
 docker() { printf 'somebody\nsecret\n' | script --quiet --return --command "docker $*" /dev/null; }
+# The cluster has no node, so the workloads are reported as ready while Helm waits for them.
+helm() {
+	if [[ " $* " == *" --wait "* ]]; then while sleep 1; do report_ready || true; done >/dev/null 2>&1 & fi
+	command helm "$@"
+}
+report_ready() {
+	kubectl get daemonsets,deployments -A --no-headers -o custom-columns=:kind,:metadata.namespace,:metadata.name,:metadata.generation,:spec.replicas |
+		while read -r kind namespace name generation n; do
+			status="desiredNumberScheduled: 1, currentNumberScheduled: 1, updatedNumberScheduled: 1, numberAvailable: 1, numberReady: 1"
+			[ "$kind" = DaemonSet ] || status="replicas: $n, updatedReplicas: $n, readyReplicas: $n, availableReplicas: $n,
+				conditions: [{type: Available, status: 'True'}, {type: Progressing, status: 'True', reason: NewReplicaSetAvailable}]"
+			kubectl patch "$kind" "$name" -n "$namespace" --subresource=status --type=merge -p "status: {observedGeneration: $generation, $(echo $status)}"
+		done
+}
 trap 'jobs -p | xargs -r kill || true' EXIT
 `
 
