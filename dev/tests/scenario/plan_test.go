@@ -136,11 +136,11 @@ var plan = []stage{{
 		{"delayed requests to nginx, Go, Java and Python", testRequests},
 		{"a CronJob, a rollout and a drained node make no finding", testOrdinary},
 		{"no whisper outlives its pod", testOrphans},
-		{"the exporter uses all of its permissions, and neither program lacks one", testRights},
 		{"the right culprit for waiting", testCulprits},
 		{"a step for the CPU request ends restarts", testRequestStep},
 		{"a resize shortens the wait for a CPU", testRequestResize},
 		{"one answer for each of twelve workloads", testOneAnswer},
+		{"the exporter uses all of its permissions, and neither program lacks one", testRights}, // It needs the throttled CronJob above.
 	},
 }, {
 	installation: fromEarlierRelease, // This stage must be the last, because it replaces the Helm release.
