@@ -21,7 +21,7 @@ func testRights(t *testing.T, e *env) {
 	require.NoError(t, err)
 	assert.Empty(t, refused)
 	for r, when := range documented {
-		needsOtherKind := slices.Contains([]string{"apps/statefulsets", "apps/daemonsets", "argoproj.io/rollouts"}, r.Resource)
+		needsOtherKind := slices.Contains([]string{"apps/statefulsets", "apps/daemonsets", "batch/jobs", "argoproj.io/rollouts"}, r.Resource)
 		if r.Program == "exporter" && !needsOtherKind && (when == rights.Always || when == "token.required") {
 			assert.Contains(t, used, r)
 		}
