@@ -206,7 +206,8 @@ func (w *ordinary) alerts(t T) map[string]string {
 	require.NoError(t, json.Unmarshal(must(program.Get(ctx, cluster.AlertmanagerURL+"/api/v2/alerts"))(t), &all))
 	own := map[string]string{}
 	for _, a := range all {
-		if a.Labels.Namespace == w.namespace && a.Labels.Workload == w.name {
+		isAboutOnePod := a.Labels.Alertname == "KernelGossipMetricsLie"
+		if a.Labels.Namespace == w.namespace && a.Labels.Workload == w.name && !isAboutOnePod {
 			require.NotContains(t, own, a.Labels.Alertname, "the alert fires twice")
 			own[a.Labels.Alertname] = a.Annotations.Description
 		}
