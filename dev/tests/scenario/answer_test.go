@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/kernel-gossip/kernel-gossip/dev/testbed/cluster"
@@ -139,8 +140,9 @@ func (w *ordinary) hasOneAnswer(t *testing.T) {
 			found := regexp.MustCompile(v.limit).FindAllStringSubmatch(v.text, -1)
 			require.NotEmpty(t, found, "%s names no limit:\n%s", v.name, v.text)
 			for _, match := range found {
-				limits = append(limits, match[1])
-				require.Equal(t, limits[0], match[1], "%s differs from show:\n%s\n%s", v.name, v.text, show)
+				amount := resource.MustParse(match[1]) // fix spells 1000m as 1, as it does in the file.
+				limits = append(limits, amount.String())
+				require.Equal(t, limits[0], amount.String(), "%s differs from show:\n%s\n%s", v.name, v.text, show)
 			}
 		}
 	})
@@ -168,7 +170,7 @@ func (w *ordinary) views(t T, show, alert string) []view {
 		{"show", show, headline},
 		{"the list", w.gossip(t, "-o wide"), `(?m)` + w.kind + `/` + name + ` .* \d+m +(\d+m) .* ` + w.problem() + ` `},
 		{"why", w.gossip(t, "why "+w.ref()), headline},
-		{"fix", must(w.Shell(ctx, w.dir, w.fix("")))(t), `CPU limit changes from \d+m to (\d+m)`},
+		{"fix", must(w.Shell(ctx, w.dir, w.fix("")))(t), `CPU limit changes from \d+m to (\d+m?)`},
 		{"the page", row, `set to </small><b>(\d+m)`},
 		{"kubectl get workloadlimits", w.kubectl(t, "-n", w.namespace, "get", "workloadlimits"), `(?m)^\S*` + w.kind + `\.` + name + `\b.* \d+m +(\d+m) .* Active`},
 	}
