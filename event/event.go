@@ -464,7 +464,8 @@ type ContainerRestart struct {
 	RunqueueWaitBeforePercent *float64 `json:"runqueue_wait_before_percent,omitempty"`
 
 	// PausedBootSeconds is the total length of the throttled periods before the kill. It is present only if the probe
-	// never passed, and the container did not use its quota without a pause.
+	// never passed, the container did not use its quota without a pause, and no run of the probe was seen to be throttled
+	// until its timeout.
 	PausedBootSeconds *float64 `json:"paused_boot_seconds,omitempty"`
 	// FinalThrottledPercent is the percentage of its last ten seconds in which the container was throttled.
 	FinalThrottledPercent *float64 `json:"final_throttled_percent,omitempty"`

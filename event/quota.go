@@ -19,6 +19,21 @@ type QuotaUse struct {
 	GCPercent float64 `json:"gc_percent,omitempty" max:"100"`
 }
 
+// CommandPercent returns the share of the commands that were started from outside, including exec probes. u may be nil.
+func (u *QuotaUse) CommandPercent() float64 {
+	if u == nil {
+		return 0
+	}
+
+	percent := u.ProbePercent
+	for _, g := range u.Groups {
+		if g.Kind == QuotaExec {
+			percent += g.Percent
+		}
+	}
+	return percent
+}
+
 // The kinds of a QuotaGroup.
 const (
 	QuotaThreads     = "threads"

@@ -112,7 +112,7 @@ func (r *youngRun) judgeStop(signal syscall.Signal, started time.Time, period ti
 	}
 
 	_, neverPaused := kill.ThrottledUntilFailure()
-	r.limitFailedProbe = probe != pods.Probe{} && (neverPaused || kill.throttledEachCommand())
+	r.limitFailedProbe = probe != pods.Probe{} && (neverPaused || kill.ThrottledEachCommand())
 }
 
 // endShortRun makes the model judge all of a run that has just ended.

@@ -79,8 +79,8 @@ func (k ProbeKill) wasThrottledUntil(decision time.Time) bool {
 	return wasMostlyThrottled && wasStillThrottled
 }
 
-// throttledEachCommand reports whether every failed run of an exec probe can have been throttled until its timeout.
-func (k ProbeKill) throttledEachCommand() bool {
+// ThrottledEachCommand reports whether every failed run of an exec probe can have been throttled until its timeout.
+func (k ProbeKill) ThrottledEachCommand() bool {
 	const minShareOfTimeout = 0.8 // A sample can cut off the end of a run.
 
 	return k.Probe.IsExec && slices.ContainsFunc(k.possibleDecisions(), func(decision time.Time) bool {

@@ -7,6 +7,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/cgroup"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/threads"
 	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
@@ -33,6 +34,7 @@ type instance struct {
 	unlimited                  bool    // the container is known to have no CPU limit
 	cpuPeriod                  time.Duration
 	workingSet, memoryLimit    uint64
+	quotaUse                   *threads.History
 
 	definition    string
 	signalsTraced bool
@@ -78,6 +80,7 @@ func (i *instance) observeSample(now time.Time, c *sampler.Container) {
 
 	i.lastAliveAt = now
 	i.signalsTraced = c.SignalsTraced
+	i.quotaUse = c.QuotaUse
 	if c.Throttling == nil {
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/event"
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/threads"
 	"github.com/kernel-gossip/kernel-gossip/internal/cause"
 )
 
@@ -62,6 +63,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 			probe:          probe,
 			isStartupProbe: startup,
 			history:        life,
+			quotaUse:       i.quotaUse,
 			cpuPeriod:      cpuPeriod,
 			bootedFrom:     began,
 			startedAt:      began,
@@ -100,6 +102,7 @@ type probeFailure struct {
 	probe          *pods.Probe
 	isStartupProbe bool
 	history        steps
+	quotaUse       *threads.History
 	cpuPeriod      time.Duration
 	bootedFrom     time.Time // the container's start
 	// startedAt is when the container started or, if there is a startup probe, when that
@@ -161,7 +164,21 @@ func (f *probeFailure) addThrottlingSinceStart(out *event.ContainerRestart) {
 		out.StoppedPercent = higherOf(out.StoppedPercent, sinceStart.throttledPercentAt(f.cpuPeriod))
 		return
 	}
-	out.PausedBootSeconds = positiveOrNil(f.throttledPeriodsBetween(f.startedAt, f.latestKill).Seconds())
+	if !f.throttledUntilTimeout(kill) {
+		out.PausedBootSeconds = positiveOrNil(f.throttledPeriodsBetween(f.startedAt, f.latestKill).Seconds())
+	}
+}
+
+// throttledUntilTimeout reports whether the kernel shows that the throttling hit the probe, and not only the retries of a
+// container that waits for something else. The exporter does not read the kubelet's Events, which also show a timeout.
+func (f *probeFailure) throttledUntilTimeout(kill sampler.ProbeKill) bool {
+	const mostPercent = 50
+
+	failingSince := laterOf(f.firstRunAt, f.earliestKill.Add(-f.probe.TimeToFail()))
+	if f.probe.IsExec {
+		return kill.ThrottledEachCommand() && f.quotaUse.Between(failingSince, time.Time{}).CommandPercent() >= mostPercent
+	}
+	return f.history.between(failingSince, f.endedAt).throttledRequestFor(f.probe.Timeout)
 }
 
 // throttledPeriodsBetween returns the total length of the throttled periods in a span.

@@ -13,6 +13,9 @@ import (
 	"github.com/kernel-gossip/kernel-gossip/exporter/pods"
 	"github.com/kernel-gossip/kernel-gossip/exporter/record"
 	"github.com/kernel-gossip/kernel-gossip/exporter/sampler"
+	"github.com/kernel-gossip/kernel-gossip/exporter/threads"
+	"github.com/kernel-gossip/kernel-gossip/internal/cause"
+	"github.com/kernel-gossip/kernel-gossip/internal/evidence"
 	"github.com/kernel-gossip/kernel-gossip/internal/limit"
 )
 
@@ -230,6 +233,51 @@ func TestProbeRunBetweenTwoSamples(t *testing.T) {
 			}
 		})
 		assert.InDelta(t, c.want, *got.StoppedPercent, 1, name)
+	}
+}
+
+// The container is throttled for one second in every ten, and its probe never passes. Only the exporter's verdict
+// leads to an alert, so it must tell a throttled probe from retries without the kubelet's Events.
+func TestAProbeThatTimesOutAfterTheBoot(t *testing.T) {
+	for name, c := range map[string]struct {
+		isExec, isCommand bool
+		request           event.RequestGroup
+		want              cause.OfRestart
+	}{
+		"a throttled request":            {request: event.RequestGroup{Count: 2, Seconds: 2.4, ThrottledSeconds: 2.2}, want: cause.CPULimit},
+		"retries behind a closed port":   {want: cause.Probe},
+		"retries that delay an error":    {request: event.RequestGroup{Count: 2, Seconds: 1.2, ThrottledSeconds: 1.1}, want: cause.Probe},
+		"a request waits for a database": {request: event.RequestGroup{Count: 1, Seconds: 3, ThrottledSeconds: 0.9}, want: cause.Probe},
+		"a throttled command":            {isExec: true, isCommand: true, want: cause.CPULimit},
+		"retries beside a cheap command": {isExec: true, want: cause.Probe},
+	} {
+		t.Run(name, func(t *testing.T) {
+			probe := &pods.Probe{Timeout: time.Second, Period: 10 * time.Second, Failures: 60, IsExec: c.isExec}
+			isBurst := func(s int) bool { return s < 600 && s%10 == 5 }
+			share := func(s int) float64 { return map[bool]float64{true: 0.9}[isBurst(s)] }
+
+			var quotaUse threads.History
+			var period threads.Period
+			got := reportOf(t, pods.Restart{ExitCode: 143, Startup: probe}, share, func(s int, container *sampler.Container) {
+				signalAt(600, 15, "runc")(s, container)
+				container.QuotaUse = &quotaUse
+				if !isBurst(s) {
+					return
+				}
+
+				sample := bpf.ThreadSample{CPU: time.Millisecond, Periods: uint32(s / 10), ThrottledPeriods: uint32(s / 10)}
+				if c.isCommand {
+					sample.Entered = time.Duration(s) * time.Second
+				}
+				period.Add(&quotaUse, &sample, began().Add(time.Duration(s)*time.Second))
+				if c.request.Count > 0 {
+					container.Served = &event.RecordedRequests{TracedSeconds: 1, Measured: []event.RequestGroup{c.request}}
+				}
+			})
+
+			assert.InDelta(t, 90, *got.StoppedPercent, 1)
+			assert.Equal(t, c.want, cause.DiagnoseRestart(evidence.OfRestart(got)).Cause)
+		})
 	}
 }
 

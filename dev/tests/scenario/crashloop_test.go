@@ -20,8 +20,9 @@ const loopRestarts = 8
 // crashLoop is a pod that keeps restarting. The function in the field check is called with every
 // diagnosis of the pod.
 type crashLoop struct {
-	pod   *corev1.Pod
-	check func(t T, diagnosis string)
+	pod      *corev1.Pod
+	check    func(t T, diagnosis string)
+	hasAlert bool
 }
 
 func blamesTheLimit(t T, diagnosis string) {
@@ -36,8 +37,8 @@ func blamesOnlyNewContention(t T, f evidence.Failing, diagnosis string) {
 	}
 }
 
-// testCrashLoops checks the diagnosis of every restart in four crash loops. A CPU limit causes two
-// of the loops, and a deadlock causes the other two.
+// testCrashLoops checks the diagnosis of every restart in six crash loops, and their alerts. A CPU limit causes three
+// of the loops, and a deadlock causes two. The last container waits for something else, and its retries are throttled.
 func testCrashLoops(t *testing.T, e *env) {
 	probed := served("60m", "-threads=1", "-busy=60s", "-idle=1ms", "-wake=40s", "-answer=60ms")
 	probed.ReadinessProbe = probed.LivenessProbe.DeepCopy()
@@ -52,19 +53,33 @@ func testCrashLoops(t *testing.T, e *env) {
 	slowStart := pod("slowstart", slow)
 	slowStart.Spec.TerminationGracePeriodSeconds = nil // the shell ignores SIGTERM, so it runs for another 30 seconds
 
+	costly := served("100m")
+	costly.Image = slow.Image
+	costly.Command = []string{"/bin/sh", "-c", "trap exit TERM; /bin/sleep 3600 & wait"}
+	costly.LivenessProbe.ProbeHandler = corev1.ProbeHandler{Exec: &corev1.ExecAction{
+		Command: []string{"/bin/sh", "-c", "i=0; while [ $i -lt 300000 ]; do i=$((i+1)); done"},
+	}}
+
+	retrying := load("app", "100m", "-threads=1", "-busy=1s", "-idle=4s") // It opens no port.
+	retrying.LivenessProbe = probed.LivenessProbe
+
 	loops := []crashLoop{
-		{pod("probed", probed), blamesTheLimit},
+		{pod("probed", probed), blamesTheLimit, true},
+		{pod("costly-command", costly), blamesTheLimit, true},
 		{slowStart, func(t T, diagnosis string) {
 			blamesTheLimit(t, diagnosis)
 			assert.Contains(t, diagnosis, "startup probe (5 s) failed 4 times")
-		}},
+		}, true},
 		{pod("deadlock", served("500m", "-calm", "-hang=30s")), func(t T, diagnosis string) {
 			assert.Contains(t, diagnosis, "liveness probe")
 			assert.NotContains(t, diagnosis, "CPU limit")
-		}},
+		}, false},
 		{pod("busy-deadlock", served("100m", "-busy=1h", "-threads=1", "-hang=30s")), func(t T, diagnosis string) {
 			assert.Contains(t, diagnosis, "the CPU limit is the likely cause")
-		}},
+		}, true},
+		{pod("retrying", retrying), func(t T, diagnosis string) {
+			assert.Contains(t, diagnosis, "may have waited for something else")
+		}, false},
 	}
 	for _, l := range loops {
 		e.create(t, e.place(l.pod))
@@ -92,6 +107,7 @@ func (e *env) watchCrashLoop(t *testing.T, l crashLoop) {
 	}
 	require.Len(t, diagnoses, loopRestarts, "%s has diagnoses of the restarts %v", l.pod.Name, slices.Sorted(maps.Keys(diagnoses)))
 	assert.Positive(t, withoutEvent, "the kubelet did not rate-limit the Events of %s", l.pod.Name)
+	assert.Equal(t, l.hasAlert, e.fires(t, l.pod, "KernelGossipCPULimitHarmful"), "the alert of %s", l.pod.Name)
 	note(t, "%s: %d of %d kills had no Event; the last diagnosis is %q", l.pod.Name, withoutEvent, loopRestarts, diagnoses[loopRestarts][0])
 }
 
