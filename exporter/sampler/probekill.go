@@ -80,11 +80,13 @@ func (k ProbeKill) wasThrottledUntil(decision time.Time) bool {
 }
 
 // ThrottledEachCommand reports whether every failed run of an exec probe can have been throttled until its timeout.
+// It omits the last of several runs, because the container can end before the next sample.
 func (k ProbeKill) ThrottledEachCommand() bool {
 	const minShareOfTimeout = 0.8 // A sample can cut off the end of a run.
 
+	runs := time.Duration(max(k.Probe.Failures, 1))
 	return k.Probe.IsExec && slices.ContainsFunc(k.possibleDecisions(), func(decision time.Time) bool {
-		for run := range time.Duration(max(k.Probe.Failures, 1)) {
+		for run := min(1, runs-1); run < runs; run++ {
 			end := decision.Add(-run * k.Probe.Interval())
 			if k.Throttled(end.Add(-k.Probe.Interval()), end).Seconds() < minShareOfTimeout*max(k.Probe.Timeout.Seconds(), 1) {
 				return false

@@ -69,6 +69,7 @@ func (i *instance) addProbeFailure(out *event.ContainerRestart, restart *pods.Re
 			startedAt:      began,
 			firstRunAt:     began.Add(probe.Delay),
 			endedAt:        ended,
+			lastSampledAt:  i.lastAliveAt,
 		}
 
 		// The liveness probe runs only after the startup probe has passed.
@@ -108,6 +109,8 @@ type probeFailure struct {
 	// startedAt is when the container started or, if there is a startup probe, when that
 	// probe passed.
 	startedAt, firstRunAt, endedAt time.Time
+	// lastSampledAt is when the counters were last read. They vanish with the cgroup.
+	lastSampledAt time.Time
 	// These two times bound the moment at which the probe's last run failed.
 	earliestKill, latestKill time.Time
 	// baseline has the steps just before the probe began to fail. It is empty if the probe never passed.
@@ -147,6 +150,9 @@ func (f *probeFailure) addThrottlingInFailedRuns(out *event.ContainerRestart) {
 	step := max(time.Second, f.latestKill.Sub(f.earliestKill)/maxCandidates)
 	for killAt := f.latestKill; !killAt.Before(f.earliestKill) && killAt.After(f.startedAt); killAt = killAt.Add(-step) {
 		perRun := f.throttledInRuns(killAt.Add(-f.probe.TimeToFail()), killAt)
+		if lastRunIsCut := killAt.After(f.lastSampledAt); lastRunIsCut && len(perRun) > 1 {
+			perRun = perRun[1:]
+		}
 		if len(perRun) > 0 {
 			leastThrottled := slices.Min(perRun)
 			out.StoppedPercent = higherOf(out.StoppedPercent, &leastThrottled)

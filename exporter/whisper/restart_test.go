@@ -236,6 +236,18 @@ func TestProbeRunBetweenTwoSamples(t *testing.T) {
 	}
 }
 
+// The probe's last run causes the kill. If the container exits at once, no sample covers that run.
+func TestTheLastRunOfAProbeMayBeUnmeasured(t *testing.T) {
+	inTwoRuns := func(s int) float64 { return map[bool]float64{true: 0.9}[s == 579 || s == 589] }
+	end := pods.Restart{ExitCode: 143, Liveness: defaultProbe()}
+
+	got := reportOf(t, end, inTwoRuns, signalAt(600, 15, "runc"))
+	assert.InDelta(t, 90, *got.StoppedPercent, 1)
+
+	got = reportOf(t, end, inTwoRuns, signalAt(599, 15, "runc"))
+	assert.InDelta(t, 0, *got.StoppedPercent, 1, "the last run was measured, and failed without throttling")
+}
+
 // The container is throttled for one second in every ten, and its probe never passes. Only the exporter's verdict
 // leads to an alert, so it must tell a throttled probe from retries without the kubelet's Events.
 func TestAProbeThatTimesOutAfterTheBoot(t *testing.T) {
