@@ -74,10 +74,12 @@ func TestThePluginSaysWhatItCovers(t *testing.T) {
 		})
 
 		assert.NotRegexp(t, gap, gossip(counter.kubeconfig, "-A"))
-		assert.Equal(t, []string{
-			"/api", "/apis", "/apis/kernel-gossip.dev/v1alpha1/workloadwhispers", "/apis/kernel-gossip.dev/v1alpha1/kernelwhispers",
-			"/api/v1/pods", "/apis/coordination.k8s.io/v1/leases", "/api/v1/nodes",
-		}, paths)
+		if b.atLeast(t, 30) { // An older server needs a discovery request for each API group.
+			assert.Equal(t, []string{
+				"/api", "/apis", "/apis/kernel-gossip.dev/v1alpha1/workloadwhispers", "/apis/kernel-gossip.dev/v1alpha1/kernelwhispers",
+				"/api/v1/pods", "/apis/coordination.k8s.io/v1/leases", "/api/v1/nodes",
+			}, paths)
+		}
 
 		out := gossip(admin, show)
 		assert.NotRegexp(t, gap, out)

@@ -110,7 +110,10 @@ func TestShowMakesTwoDryRunsForEachCommand(t *testing.T) {
 	b := setUp(t)
 	b.manifests(t)
 	ns := b.namespace(t, "shop")
-	b.kubectl(t, "apply", "-f", write(t, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: reads}, rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]}`))
+	b.kubectl(t, "apply", "-f", write(t, `apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: reads}
+rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]`))
 	var writes atomic.Int64
 	editor := b.clientWith(t, "editor", "create,patch", &writes)
 	viewer := b.clientWith(t, "viewer", "get", &writes)

@@ -82,6 +82,9 @@ func sharingRecord(w http.ResponseWriter, r *http.Request) {
 func TestPodLevelLimit(t *testing.T) {
 	t.Parallel()
 	b := setUp(t)
+	if !b.atLeast(t, 34) {
+		t.Skip("pod-level limits need Kubernetes 1.34")
+	}
 	b.manifests(t)
 	ns, now := b.namespace(t, "shop"), time.Now()
 	deployment := deploymentIn(ns)

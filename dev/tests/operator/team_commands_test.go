@@ -63,8 +63,10 @@ const (
 
 func (b *bed) addTeam(t *testing.T, hasPolicies bool) *team {
 	all := &team{hasPolicies: hasPolicies}
-	b.kubectl(t, "apply", "-f", write(t, `{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: resize},
-		rules: [{apiGroups: [""], resources: [pods/resize], verbs: [get, patch]}]}`))
+	b.kubectl(t, "apply", "-f", write(t, `apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: resize}
+rules: [{apiGroups: [""], resources: [pods/resize], verbs: [get, patch]}]`))
 
 	for _, m := range []member{{name: "viewer"}, {name: "editor", edits: true}, {name: "resizer", resizes: true}, {name: "owner", edits: true, resizes: true}} {
 		// No controller aggregates the roles here, so the users get their parts.
