@@ -72,6 +72,9 @@ func (c *bareCluster) List(ctx context.Context, list client.ObjectList, opts ...
 }
 
 func (c *bareCluster) get(_ context.Context, path string) (io.ReadCloser, error) {
+	if path == "/version" {
+		return io.NopCloser(strings.NewReader(`{"gitVersion": "v1.37.0"}`)), nil
+	}
 	if path == "/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods" {
 		return io.NopCloser(strings.NewReader(`{"items": [
 			{"metadata": {"name": "free-5d4f-0"}, "containers": [{"name": "app", "usage": {"cpu": "300123456n"}}]},

@@ -26,12 +26,11 @@ type Resizable struct {
 	dryRun DryRun
 }
 
-// ReadPod returns a container of a running pod with its constraints. server is nil if the version of Kubernetes
-// is unknown.
-func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string, server *version.Version) Resizable {
+// ReadPod returns a container of a running pod with its constraints.
+func (r *Reader) ReadPod(ctx context.Context, pod *corev1.Pod, container string) Resizable {
 	cluster, err := r.readNamespacePolicies(ctx, pod.Namespace)
 	target := change.Target{Spec: &pod.Spec, Container: container, Pods: admission.Pods{Replicas: 1, InPlace: true}, Cluster: cluster}
-	p := Resizable{Planner: change.NewPlanner(target), Pod: pod, Obstacle: resizeObstacle(pod, container, server)}
+	p := Resizable{Planner: change.NewPlanner(target), Pod: pod, Obstacle: resizeObstacle(pod, container, r.serverVersion(ctx))}
 
 	switch {
 	case r.DryRuns != nil: // The dry run of a resize also checks the quota.
@@ -124,7 +123,7 @@ func describeRestart(pod *corev1.Pod, container string, name corev1.ResourceName
 }
 
 // resizeObstacle returns why a container can't be resized in place, or "" if it can. The empty name
-// stands for the pod-level resources.
+// stands for the pod-level resources. server is nil if the version of Kubernetes is unknown.
 func resizeObstacle(pod *corev1.Pod, container string, server *version.Version) string {
 	isRunning := slices.ContainsFunc(slices.Collect(admission.Running(&pod.Spec)), func(c *corev1.Container) bool { return c.Name == container })
 	podLevel := pod.Spec.Resources != nil && len(pod.Spec.Resources.Limits)+len(pod.Spec.Resources.Requests) > 0

@@ -52,16 +52,12 @@ type Kubernetes struct {
 	nodes     *cache.LRUExpireCache         // maps a pod's UID to its node
 	podTeams  *cache.LRUExpireCache         // maps a pod's UID to its team
 	templates *podtemplate.Reader
-	// readVersion reads the version of Kubernetes, and may be nil. The field versions caches the
-	// result.
-	readVersion func() (string, error)
-	versions    *cache.LRUExpireCache
 }
 
 // NewKubernetes returns a store. c must read from the API server, not from a cache, and its scheme
 // must include core/v1 and v1alpha1. Writes are aborted when ctx ends.
 func NewKubernetes(ctx context.Context, c client.Client, opts Options) *Kubernetes {
-	k := &Kubernetes{client: c, nodes: cache.NewLRUExpireCache(maxNodes), podTeams: cache.NewLRUExpireCache(maxNodes), versions: cache.NewLRUExpireCache(1)}
+	k := &Kubernetes{client: c, nodes: cache.NewLRUExpireCache(maxNodes), podTeams: cache.NewLRUExpireCache(maxNodes)}
 	k.storage = newStorage(k, opts)
 	k.templates = podtemplate.NewReader(c, k.opts.Logger)
 	k.templates.TeamLabel = opts.TeamLabel

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"strings"
 	"testing"
 
@@ -35,7 +36,7 @@ func TestCommandForAPodLevelLimit(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := clusterWith(t, []string{podOfWeb(c.spec, "qosClass: Burstable")}, "", nil)
-			b.cluster.UseServerVersion(func() (string, error) { return c.version, nil })
+			b.cluster.UseServerVersion(func(context.Context) (string, error) { return c.version, nil })
 			s := from(event.SourceAlertmanager, throttled(noon()))
 			s.ContainerName, s.CPU.RecommendedCPULimit = "", new(1.5)
 			r := v1alpha1.ForCPULimit(b.send(s).Status.Recommendations)

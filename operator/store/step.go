@@ -68,7 +68,7 @@ func (k *Kubernetes) readWaitingPod(ctx context.Context, w *v1alpha1.KernelWhisp
 	}
 
 	podOwner := owner.Of(pod)
-	p.Pod = k.templates.ReadPod(ctx, pod, w.Spec.ContainerName, k.serverVersion())
+	p.Pod = k.templates.ReadPod(ctx, pod, w.Spec.ContainerName)
 	p.Workload = change.Workload{Kind: podOwner.Kind, Namespace: w.Namespace, Name: podOwner.Name}
 	_, p.BudgetOff = k.readBudget(ctx, podOwner.In(w.Namespace))
 	p.WaitingWorkloads = k.countWaitingWorkloads(ctx, w)

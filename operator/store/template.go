@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -105,36 +103,14 @@ func (k *Kubernetes) checkResizeCommand(ctx context.Context, w *v1alpha1.KernelW
 	}
 
 	r := v1alpha1.ForCPULimit(w.Status.Recommendations)
-	finding.CheckResizeCommand(r, k.templates.ReadPod(ctx, pod, w.Spec.ContainerName, k.serverVersion()))
+	finding.CheckResizeCommand(r, k.templates.ReadPod(ctx, pod, w.Spec.ContainerName))
 	w.Status.Columns.SetTo = r.SuggestedValue
 }
 
 // UseServerVersion sets the function that reads the version of Kubernetes. The version determines
 // whether a pod can be resized. Call UseServerVersion before the first report.
-func (k *Kubernetes) UseServerVersion(read func() (gitVersion string, err error)) {
-	k.readVersion = read
-}
-
-// serverVersion returns nil if the version is unknown.
-func (k *Kubernetes) serverVersion() *version.Version {
-	const key = "version"
-	const keep = 10 * time.Minute // The cached version expires, because the cluster can be upgraded.
-	if known, ok := k.versions.Get(key); ok || k.readVersion == nil {
-		v, _ := known.(*version.Version)
-		return v
-	}
-
-	var v *version.Version
-	text, err := k.readVersion()
-	if err == nil {
-		v, err = version.ParseGeneric(text)
-	}
-	if err != nil {
-		k.opts.Logger.Warn("Failed to read the version of Kubernetes; assuming that pods can be resized", "err", err)
-	}
-
-	k.versions.Add(key, v, keep)
-	return v
+func (k *Kubernetes) UseServerVersion(read func(context.Context) (gitVersion string, err error)) {
+	k.templates.ReadVersion = read
 }
 
 // checkAdvice does nothing, because a directory has no access to pods.

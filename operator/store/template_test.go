@@ -330,7 +330,7 @@ func TestCommandForAPod(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := clusterWith(t, c.objects, c.unreadable, nil)
-			b.cluster.UseServerVersion(func() (string, error) { return c.version, nil })
+			b.cluster.UseServerVersion(func(context.Context) (string, error) { return c.version, nil })
 			s := throttled(noon())
 			s.CPU.RecommendedCPULimit = new(1.5)
 			if name == "an init container" {

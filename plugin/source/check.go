@@ -201,5 +201,5 @@ func (r LiveReader) readResizable(ctx context.Context, known []*corev1.Pod, name
 	if container != "" && admission.Container(&pod.Spec, container) == nil {
 		return podtemplate.Resizable{}, errors.New("the pod has no such container")
 	}
-	return r.templates.ReadPod(ctx, pod, container, nil), nil
+	return r.templates.ReadPod(ctx, pod, container), nil
 }

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1alpha1 "github.com/kernel-gossip/kernel-gossip/api/v1alpha1"
@@ -58,7 +60,22 @@ func NewLiveReader(api client.Client) LiveReader {
 func (c *Cluster) LiveReader() LiveReader {
 	r := NewLiveReader(c.API)
 	r.templates.SkipsDryRuns = c.NoDryRun
+	if c.Get != nil {
+		r.templates.ReadVersion = c.readVersion
+	}
 	return r
+}
+
+func (c *Cluster) readVersion(ctx context.Context) (string, error) {
+	body, err := c.Get(ctx, "/version")
+	if err != nil {
+		return "", err
+	}
+	defer body.Close()
+
+	var info version.Info
+	err = json.NewDecoder(body).Decode(&info)
+	return info.GitVersion, err
 }
 
 // read returns a container's resources. The empty container name stands for the pod-level resources.

@@ -1,7 +1,9 @@
 package operator
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	corev1client "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -64,7 +67,7 @@ func (b *bed) addPolicies(t *testing.T) bool {
 }
 
 // shown returns what show says about a workload or a pod.
-func shown(t *testing.T, api client.Client, namespace, name string) *source.Workload {
+func (b *bed) shown(t *testing.T, api client.Client, namespace, name string) *source.Workload {
 	t.Helper()
 	all, err := source.Findings(t.Context(), api, namespace)
 	require.NoError(t, err)
@@ -73,7 +76,13 @@ func shown(t *testing.T, api client.Client, namespace, name string) *source.Work
 	})
 	require.NotEmpty(t, all)
 
-	(&source.Cluster{API: api}).UpdateAdvice(t.Context(), all)
+	core, err := corev1client.NewForConfig(b.server.Config())
+	require.NoError(t, err)
+	get := func(ctx context.Context, path string) (io.ReadCloser, error) {
+		return core.RESTClient().Get().AbsPath(path).Stream(ctx)
+	}
+
+	(&source.Cluster{API: api, Get: get}).UpdateAdvice(t.Context(), all)
 	return all[0]
 }
 
@@ -140,7 +149,7 @@ rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]`))
 
 	for api, dryRuns := range map[client.Client]int{editor: 4, viewer: 5} { // The viewer also tries a resize.
 		writes.Store(0)
-		r := shown(t, api, ns, "web").Advice()
+		r := b.shown(t, api, ns, "web").Advice()
 
 		assert.Contains(t, r.Command, "--limits=cpu=1200m --requests=cpu=200m", r.Reason)
 		require.NotNil(t, r.StayGuaranteed)
@@ -168,7 +177,7 @@ rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]`))
 		b.kubectl(t, "patch", "pod", "web-0", "-n", ns, "--subresource=resize", "--patch", `{"spec": {"containers": [{"name": "app", "resources": `+resources+`}]}}`)
 	}
 	resize(`{"limits": {"memory": "1Gi"}, "requests": {"memory": "1Gi"}}`)
-	assert.Contains(t, shown(t, editor, ns, "web").Advice().Warnings, "undoes an in-place resize, and lowers the memory limit of container app from 1024Mi to 64Mi")
+	assert.Contains(t, b.shown(t, editor, ns, "web").Advice().Warnings, "undoes an in-place resize, and lowers the memory limit of container app from 1024Mi to 64Mi")
 }
 
 func TestShowOffersTheTemplateAfterAResizeHasHelped(t *testing.T) {
@@ -193,7 +202,7 @@ func TestShowOffersTheTemplateAfterAResizeHasHelped(t *testing.T) {
 	o.reportWaiting(t, pod, "Deployment")
 	const inTemplate = "kubectl set resources deployment/web -n shop -c app --requests=cpu=400m"
 	for _, m := range b.addTeam(t, false).members {
-		step, _ := shown(t, m.api, ns, "web").RequestStep()
+		step, _ := b.shown(t, m.api, ns, "web").RequestStep()
 		require.NotNil(t, step, m.name)
 
 		getsTemplate := m.edits && !m.resizes
@@ -202,12 +211,12 @@ func TestShowOffersTheTemplateAfterAResizeHasHelped(t *testing.T) {
 		assert.Equal(t, m.resizes, !strings.Contains(step.Warnings, "get and patch pods/resize"), "%s: %s", m.name, step.Warnings)
 	}
 
-	step, _ := shown(t, b.api, ns, "web").RequestStep()
+	step, _ := b.shown(t, b.api, ns, "web").RequestStep()
 	require.NotNil(t, step)
 	_, err := b.run(t.Context(), step.Command)
 	require.NoError(t, err, step)
 
-	waiting := shown(t, b.api, ns, "web")
+	waiting := b.shown(t, b.api, ns, "web")
 	assert.Contains(t, waiting.Main().Recommendations[0].Reason, "already has a CPU request of 400m")
 	assert.Nil(t, waiting.KeepResize)
 

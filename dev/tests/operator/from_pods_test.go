@@ -180,7 +180,7 @@ func TestWorkloadsWithoutPrometheus(t *testing.T) {
 		assert.Empty(t, r.Command)
 		assert.Contains(t, r.Warnings, "kubectl gossip show deployment/web -n ledger")
 
-		r = shown(t, b.api, "ledger", "web").Advice()
+		r = b.shown(t, b.api, "ledger", "web").Advice()
 		require.NotNil(t, r.StayGuaranteed)
 		for _, step := range [][2]string{{r.Command, "200m"}, {r.StayGuaranteed.Command, "750m"}} {
 			command, request := step[0], step[1]

@@ -283,7 +283,7 @@ func (c *trial) advice(isTooHigh bool) []v1alpha1.Recommendation {
 	c.t.Log(w.Spec.Insights)
 	c.checkText(w.Status)
 
-	answer := shown(c.t, c.bed.api, c.namespace, "web")
+	answer := c.bed.shown(c.t, c.bed.api, c.namespace, "web")
 	for _, stored := range w.Status.Recommendations {
 		changesClass := strings.Contains(stored.Reason, "becomes Burstable")
 		assert.False(c.t, changesClass && stored.Command != "", "the operator can't check %s", stored.Command)
@@ -304,7 +304,7 @@ func (c *trial) wait(o *process) bool {
 	}
 	o.reportWaiting(t, p, c.kind)
 
-	problem := shown(t, c.bed.api, c.namespace, "web").Problem(summary.Waiting)
+	problem := c.bed.shown(t, c.bed.api, c.namespace, "web").Problem(summary.Waiting)
 	require.NotNil(t, problem)
 	r := problem.Recommendations[0]
 	assert.Empty(t, r.SourceCommand)
@@ -395,7 +395,7 @@ func (c *trial) resize(o *process) bool {
 	r := v1alpha1.ForCPULimit(findings[0].Status.Recommendations)
 	require.NotNil(t, r)
 	if r.Referral != "" {
-		r = shown(t, c.bed.api, c.namespace, p.Name).Advice()
+		r = c.bed.shown(t, c.bed.api, c.namespace, p.Name).Advice()
 	}
 	if r.Command == "" {
 		_, sidecar := finding.ContainerOf(p, "app")

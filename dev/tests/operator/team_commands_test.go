@@ -231,7 +231,7 @@ func (c *trial) followAsMember(team *team, pick func(*source.Workload) []v1alpha
 	}()
 
 	isHindered := c.constrained || policy != "" || drawn["webhook"] != ""
-	for i, r := range pick(shown(t, m.api, c.namespace, "web")) {
+	for i, r := range pick(c.bed.shown(t, m.api, c.namespace, "web")) {
 		if strings.Contains(r.Warnings, "API server") {
 			team.rejected.Add(1)
 		}
