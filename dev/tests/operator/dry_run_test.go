@@ -147,7 +147,11 @@ rules: [{apiGroups: ["*"], resources: ["*"], verbs: [get, list]}]`))
 	})
 	b.tooLow(t, ns, "StatefulSet", 1.2)
 
-	for api, dryRuns := range map[client.Client]int{editor: 4, viewer: 5} { // The viewer also tries a resize.
+	dryRunsOf := map[client.Client]int{editor: 4, viewer: 4}
+	if b.atLeast(t, 33) {
+		dryRunsOf[viewer]++ // The viewer also tries a resize.
+	}
+	for api, dryRuns := range dryRunsOf {
 		writes.Store(0)
 		r := b.shown(t, api, ns, "web").Advice()
 
