@@ -29,7 +29,7 @@ func copied(t *testing.T) string {
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(to, name), b, 0o600))
 	}
-	for _, dir := range []string{"bpf", "cmd", "event", "exporter", "internal", "operator", "rules"} {
+	for _, dir := range []string{"api", "bpf", "cmd", "event", "exporter", "internal", "operator", "rules"} {
 		require.NoError(t, os.CopyFS(filepath.Join(to, dir), os.DirFS(filepath.Join(root, dir))))
 	}
 	return to
