@@ -71,10 +71,17 @@ func (w *recentWaits) judge(c *Container, canTraceRequests bool, now time.Durati
 	usedCores := c.Trailing.Used.Seconds() / c.Trailing.Window.Seconds()
 	w.overloadsCPUs = causes.Overloads(usedCores, c.CPUs)
 	mayHaveClients := c.IsServer() || !canTraceRequests
-	wouldDelayClients := w.overloadsCPUs || !causes.WaitsMostlyForItself()
+	wouldDelayClients := w.overloadsCPUs || c.mayLoseTimeToOthers(causes)
 	if !mayHaveClients || !wouldDelayClients {
 		w.harmlessUntil = now + harmlessHold
 	}
+}
+
+// mayLoseTimeToOthers reports whether other processes may noticeably delay the clients of a server that waits largely for
+// itself. A request's wait includes the time behind the server's own threads, so only the others' share of it counts.
+func (c *Container) mayLoseTimeToOthers(causes cause.Attribution) bool {
+	losesLittle := c.RequestWait.IsKnown && c.RequestWait.Seconds*(1-causes.OwnShare()) <= c.Threshold.Seconds()
+	return !causes.WaitsMostlyForItself() && !losesLittle
 }
 
 // mostlyWaits reports whether threads wait long enough for an alert. Like the alert, it includes throttled time.

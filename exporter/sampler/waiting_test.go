@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/kernel-gossip/kernel-gossip/bpf"
+	"github.com/kernel-gossip/kernel-gossip/internal/delay"
 )
 
 // waitLoad describes a container on two CPUs whose threads wait for five seconds per second.
@@ -14,6 +15,9 @@ type waitLoad struct {
 	ownPercent, podsPercent, systemPercent int
 	cores                                  float64
 	isServer, lacksProbe                   bool
+	// requestWaitSeconds is 0 if requests are not measured.
+	requestWaitSeconds float64
+	threshold          delay.Threshold
 }
 
 // isHarmlessAfter applies a load for some minutes.
@@ -23,6 +27,8 @@ func (w *recentWaits) isHarmlessAfter(minutes int, l waitLoad) bool {
 	if l.isServer {
 		c.Latency = &Latency{}
 	}
+	c.RequestWait = RequestWait{IsKnown: l.requestWaitSeconds > 0, Seconds: l.requestWaitSeconds}
+	c.Threshold = l.threshold
 
 	for range 60 * minutes {
 		groups := w.last
@@ -59,6 +65,26 @@ func TestThreadsThatWaitForEachOther(t *testing.T) {
 		"no known cause":                                 {cores: 0.1},
 	} {
 		assert.False(t, new(recentWaits).isHarmlessAfter(5, l), name)
+	}
+}
+
+// The shares and the shortest wait are from Node.js with 16 threads, beside 30 other pods on two CPUs.
+func TestOnlyTheNeighborsShareOfARequestsWaitIsHarm(t *testing.T) {
+	strict := delay.Threshold{MaxSeconds: 0.02, IsStated: true}
+	for name, c := range map[string]struct {
+		change     func(*waitLoad)
+		isHarmless bool
+	}{
+		"half of a short wait":     {func(*waitLoad) {}, true},
+		"half of a long wait":      {func(l *waitLoad) { l.requestWaitSeconds = 0.12 }, false},
+		"a strict threshold":       {func(l *waitLoad) { l.threshold = strict }, false},
+		"unmeasured, as with gRPC": {func(l *waitLoad) { l.requestWaitSeconds = 0 }, false},
+		"overloaded CPUs":          {func(l *waitLoad) { l.cores = 0.9 }, false},
+		"few of its own threads":   {func(l *waitLoad) { l.ownPercent = 10 }, false},
+	} {
+		l := waitLoad{ownPercent: 47, podsPercent: 23, systemPercent: 27, cores: 0.03, isServer: true, requestWaitSeconds: 0.055}
+		c.change(&l)
+		assert.Equal(t, c.isHarmless, new(recentWaits).isHarmlessAfter(5, l), name)
 	}
 }
 

@@ -99,6 +99,9 @@ func (a Attribution) knownPercent() float64 {
 	return a.percent[OwnThreads] + a.percent[OtherPods] + a.percent[SystemServices]
 }
 
+// OwnShare returns the share of the waiting with a known cause that the container's own threads cause. Some cause must be known.
+func (a Attribution) OwnShare() float64 { return a.percent[OwnThreads] / a.knownPercent() }
+
 // WaitsMostlyForItself reports whether the container's own threads cause most of the waiting that has a known cause.
 // Otherwise, other processes can have doubled the duration of its work.
 func (a Attribution) WaitsMostlyForItself() bool { return a.percent[OwnThreads] > a.knownPercent()/2 }
@@ -118,9 +121,7 @@ func (a Attribution) WaitsLargelyForItself() bool {
 // Overloads reports whether a container that waits for itself has work on its CPUs for most of the time. New work
 // then waits longer for earlier work than it runs. The container gets only a share of the CPUs during that time.
 func (a Attribution) Overloads(usedCores float64, cpus int) bool {
-	ownShare := a.percent[OwnThreads] / a.knownPercent()
-	availableCores := ownShare * float64(cpus)
-
+	availableCores := a.OwnShare() * float64(cpus)
 	return usedCores > availableCores/2
 }
 
