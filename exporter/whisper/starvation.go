@@ -26,6 +26,8 @@ type starvationFollower struct {
 
 	// isHarmless is the verdict on the latest sample with long waits. sentHarmless is the verdict in the last event.
 	isHarmless, sentHarmless bool
+
+	stalls stallSeries
 }
 
 type waitCounters struct {
@@ -55,6 +57,15 @@ func (s *starvationFollower) read(now time.Time, c *sampler.Container, was *cond
 		s.isHarmless = c.WaitIsHarmless
 	}
 	result.forceEvent = was.active && s.isHarmless != s.sentHarmless
+
+	stallsRecur := s.stalls.follow(now, c.Verdict)
+	switch {
+	case stallsRecur && c.Verdict.Has(event.HarmCPUWait):
+		result.activeUntil = now.Add(holdTime)
+	case stallsRecur: // No event is sent during a recovery, so the finding keeps the values of the last stall.
+		result.share = 0
+		result.recoveryTime = maxStallPause
+	}
 
 	return result
 }

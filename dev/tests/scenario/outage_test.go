@@ -34,5 +34,10 @@ func testShortOutage(t *testing.T, e *env) {
 
 	assert.Contains(t, payments.listWarned(), "collapsed")
 	assert.Subset(t, []string{"outage", "strict", "collapsed"}, g.firedFor(t, named(harmfulAlert)))
-	assert.Subset(t, []string{"outage", "strict", "collapsed", "ample-gunicorn"}, g.firedFor(t, ourWarnings))
+	assert.Subset(t, []string{"outage", "strict", "collapsed", "ample-gunicorn", "ample-strict"}, g.firedFor(t, ourWarnings))
+
+	list := g.kubectl(t, "gossip", "-n", g.Namespace)
+	for _, name := range g.firedFor(t, ourWarnings) {
+		assert.Contains(t, list, "deployment/"+name+" ", "a workload with a warning is not listed")
+	}
 }

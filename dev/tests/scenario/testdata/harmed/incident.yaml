@@ -32,7 +32,9 @@
     - args: [exec taskset -c 0 python3 -S /code/app.py]
       resources: {requests: {cpu: 600m, memory: 64Mi}, limits: {cpu: 650m, memory: 1Gi}}
 
+# Its limit does no harm, but it shares the second CPU. Its client's fastest requests take 95 ms, and the slowest 1% over 300 ms.
 - name: ample-strict
+  harmedBy: neighbors
   annotations: {kernel-gossip.dev/max-delay: 20ms}
   containers:
     - args: [exec python3 -S /code/app.py]
