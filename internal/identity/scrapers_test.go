@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,7 +25,25 @@ type scrapeBed struct {
 	*identitytest.Server
 	t       *testing.T
 	readers identity.Readers
-	log     bytes.Buffer
+	log     sharedLog
+}
+
+// sharedLog can be read while a timer writes to it.
+type sharedLog struct {
+	mu   sync.Mutex
+	text bytes.Buffer
+}
+
+func (l *sharedLog) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(p)
+}
+
+func (l *sharedLog) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.String()
 }
 
 func runScrapes(t *testing.T, name string, test func(*testing.T, *scrapeBed)) {
