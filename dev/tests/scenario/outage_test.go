@@ -35,6 +35,7 @@ func testShortOutage(t *testing.T, e *env) {
 	assert.Contains(t, payments.listWarned(), "collapsed")
 	assert.Subset(t, []string{"outage", "strict", "collapsed"}, g.firedFor(t, named(harmfulAlert)))
 	assert.Subset(t, []string{"outage", "strict", "collapsed", "ample-gunicorn", "ample-strict"}, g.firedFor(t, ourWarnings))
+	assert.Contains(t, g.firedFor(t, named("KernelGossipWaitingForCPU")), "ample-strict")
 
 	list := g.kubectl(t, "gossip", "-n", g.Namespace)
 	for _, name := range g.firedFor(t, ourWarnings) {
