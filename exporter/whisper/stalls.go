@@ -11,7 +11,7 @@ import (
 const (
 	// minStallTime is the severe harm after which the alert fires too.
 	minStallTime = 4 * time.Minute
-	// maxStallPause is how long the five minutes of a server's measured wait still have a stall after its harm has ended.
+	// maxStallPause is the longest pause within a series. A measured wait covers five minutes, and its harm lasts for the first.
 	maxStallPause = 4 * time.Minute
 )
 
